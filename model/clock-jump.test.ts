@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { FORMAT } from "./format.ts";
 import { instantAfter, withJump, type ClockJump } from "./clock-jump.ts";
 
 const HOUR_MS = 3_600_000;
@@ -30,7 +31,7 @@ class Timeline {
   }
 
   /** The result tells how long a retention of 7 days from now really lasts, after the jumps until then. */
-  retain(format = 6) {
+  retain(format = FORMAT) {
     const since = this.#now;
     const passedBefore = this.#passed;
     return () => {

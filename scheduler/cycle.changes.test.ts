@@ -13,7 +13,7 @@ const HOUR = 3_600_000;
 let on: TestCluster;
 beforeEach(() => {
   on = new TestCluster();
-  on.register("a", { format: 3 });
+  on.register("a");
 });
 
 const request = () => ({ at: on.now, requestId: `change-${on.log.length}` });

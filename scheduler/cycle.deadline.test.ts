@@ -6,6 +6,7 @@ import type { Command } from "../model/command.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import { jobId } from "../model/ids.ts";
 import { memberId } from "../model/job/job-array.ts";
+import { LAST_WORD_MS, stopGraceMs } from "../model/job/time-limits.ts";
 import { TestCluster } from "../state/testing/cluster.fixture.ts";
 
 const HOUR_MS = 3_600_000;
@@ -25,7 +26,7 @@ function goOn(on: TestCluster): readonly Command[] {
 }
 
 describe("a job with a deadline", () => {
-  it("is ended at its deadline, even if its ranks have not started, and is not tried again", () => {
+  it("is stopped in time for its deadline, even if its ranks have not started, and is not tried again", () => {
     const c = cluster();
     const deadline = c.now + HOUR_MS;
     const spec = { deadline, maxRunSeconds: 60, maxRetries: 3 };
@@ -34,9 +35,10 @@ describe("a job with a deadline", () => {
     c.place(starting, "dev1");
     c.run(short, "dev1");
     expect(goOn(c)).toMatchObject([{ kind: "endOverdue", job: short }]);
+    const at = deadline - stopGraceMs(c.job(running).spec) - LAST_WORD_MS;
     expect(goOn(c)).toMatchObject([
-      { kind: "endOverdue", at: deadline, job: running },
-      { kind: "endOverdue", at: deadline, job: starting },
+      { kind: "endOverdue", at, job: running },
+      { kind: "endOverdue", at, job: starting },
     ]);
     for (const job of [running, starting, short]) c.stop(job);
     const reason = `it was not over by its deadline, ${formatInstant(deadline)}`;

@@ -71,7 +71,7 @@ describe("a job after others", () => {
     c.cancel(first);
     expect(c.job(newest).state).toMatchObject({
       kind: "cancelled",
-      reason: `afterok:${newest - 1} can not hold: job ${newest - 1} has not succeeded`,
+      reason: `afterok:${newest - 1} can never be satisfied: job ${newest - 1} never began, because of what it waited for`,
     });
   });
 

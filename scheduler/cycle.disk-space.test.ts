@@ -35,7 +35,7 @@ class Pool extends FairPool {
         ({ state }) => state.kind === "asked",
       )) {
         if (disk !== null) this.disks.set(name, disk);
-        this.register(name, { pool: "gpus", format: 9 });
+        this.register(name, { pool: "gpus" });
       }
     }
     return this.state.cloud.machines.size;

@@ -2,7 +2,6 @@ import { assert, beforeEach, expect, it } from "vitest";
 import { lastHolders } from "./autoscale/spared.ts";
 import { describeExport, describeGroupExport } from "./explain/export-status.ts";
 import { defined } from "../model/defined.ts";
-import { FORMAT } from "../model/format.ts";
 import type { JobId } from "../model/ids.ts";
 import { EXPORT_KIND, type ExportTask } from "../model/job/export.ts";
 import { memberId } from "../model/job/job-array.ts";
@@ -18,7 +17,7 @@ const REFUSED = { message: "no access", isDenied: true, isPermanent: true } as c
 let cluster: TestCluster;
 beforeEach(() => {
   cluster = new TestCluster();
-  cluster.register("a", { format: FORMAT, volumes: [{ kind: EXPORT_KIND }] });
+  cluster.register("a", { volumes: [{ kind: EXPORT_KIND }] });
 });
 
 function finish(job: JobId): JobId {

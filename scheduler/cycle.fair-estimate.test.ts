@@ -4,7 +4,6 @@ import { gpus } from "./cycle.fixture.ts";
 import { asSubmitted } from "./explain/decision.ts";
 import { announceTurn } from "./explain/fair-preemption.ts";
 import { startTimesOf } from "./explain/start/start-times.ts";
-import { FORMAT } from "../model/format.ts";
 import type { JobId } from "../model/ids.ts";
 import type { JobSpec } from "../model/job/job.ts";
 
@@ -87,7 +86,7 @@ it("two jobs count on one victim only if it frees enough for both", () => {
 it("the turn comes with the first possible victim, even if another user holds more", () => {
   const pool = fill(ON_NOTICE);
   for (const node of ["dev3", "dev4", "dev5"]) {
-    pool.register(node, { format: FORMAT });
+    pool.register(node);
     pool.runOn(node, "cy", 8, ON_NOTICE);
   }
   const job = pool.ask("bob", 4, FOUR_HOURS);

@@ -14,8 +14,8 @@ describe("the accounts", () => {
       fc.property(
         histories(150, ["noteClockJump"]),
         fc.array(fc.nat({ max: 100_000_000 }), { minLength: 1 }),
-        ({ format, steps }, waits) => {
-          const on = bringUp(format);
+        ({ steps }, waits) => {
+          const on = bringUp();
           /** For each holder, what ended on each day. */
           const ended = new Map<string, { day: number; gpus: number; slots: number }[]>();
           steps.forEach((step, number) => {

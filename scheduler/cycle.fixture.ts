@@ -1,6 +1,6 @@
 import { cycle, type CycleOptions } from "./cycle.ts";
 import type { Command } from "../model/command.ts";
-import type { JobId } from "../model/ids.ts";
+import { DEFAULT_POOL, type JobId } from "../model/ids.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import { TestCluster } from "../state/testing/cluster.fixture.ts";
 import { bringUp, drawCommands, type History } from "../state/testing/history.fixture.ts";
@@ -16,8 +16,8 @@ export function plan(cluster: TestCluster): readonly Command[] {
 }
 
 /** Carries out a history in which the cycle, not chance, places and starts jobs. */
-export function after({ format, steps }: History): TestCluster {
-  const cluster = bringUp(format);
+export function after({ steps }: History): TestCluster {
+  const cluster = bringUp();
   for (const drawn of drawCommands(cluster, steps)) {
     if (drawn.kind === "placeGang") for (const command of plan(cluster)) cluster.must(command);
     else if (drawn.kind !== "startGang") cluster.apply(drawn);
@@ -30,6 +30,12 @@ export function clusterOf(...names: string[]): TestCluster {
   const cluster = new TestCluster();
   for (const name of names) cluster.register(name);
   return cluster;
+}
+
+/** Lets no job of the default pool pass a larger one of its owner. */
+export function orderByArrival(cluster: TestCluster): void {
+  const settings = { pool: DEFAULT_POOL, setupTask: null, healthChecks: [], order: "arrival" } as const;
+  cluster.must({ kind: "setPool", at: cluster.now, requestId: "arrival", ...settings });
 }
 
 export function gpus(count: number, more: Partial<JobSpec> = {}): Partial<JobSpec> {

@@ -129,8 +129,8 @@ describe("a gang with a shared folder", () => {
 
   it("waits for nodes that can share it, unless it accepts copies with a warning", () => {
     const cluster = new TestCluster();
-    cluster.register("a", { format: 5 });
-    cluster.register("bare", { format: 5, volumes: ["node", "shared"].map((kind) => ({ kind, missing })) });
+    cluster.register("a");
+    cluster.register("bare", { volumes: ["node", "shared"].map((kind) => ({ kind, missing })) });
     cluster.submit({ ...gang, shared: true });
     expect(step(cluster)).toEqual([]);
     expect(JSON.stringify(explainWait(cluster.state, jobId(1), cluster.now))).toContain(missing);
@@ -141,11 +141,11 @@ describe("a gang with a shared folder", () => {
 
   it("is served by a node that is not spot, and after a move by a holder of its checkpoint", () => {
     const cluster = new TestCluster();
-    for (const name of ["a", "b"]) cluster.register(name, { format: 5, spot: name === "a" });
+    for (const name of ["a", "b"]) cluster.register(name, { spot: name === "a" });
     const job = cluster.submit({ ...gang, shared: true, checkpoint: { path: "out", savedBy: "everyNode" } });
     step(cluster);
     expect(attemptOf(cluster, 1)?.parts[0]?.node).toBe("b");
-    for (const name of ["c", "d"]) cluster.register(name, { format: 5 });
+    for (const name of ["c", "d"]) cluster.register(name);
     const parts = [{ id: "a".repeat(64), bytes: 1, nodes: ["d"] }];
     cluster.must({
       kind: "noteCheckpoint",

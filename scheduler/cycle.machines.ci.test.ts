@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { FORMAT } from "../model/format.ts";
 import { explainStays } from "./autoscale/stays.ts";
 import { cycle, nextDue } from "./cycle.ts";
 import { explainWait } from "./explain/wait.ts";
@@ -16,7 +17,7 @@ const gpus = poolId("gpus");
 
 /** A mesh of one node without GPUs, with a pool that makes machines of 8 GPUs. */
 class Cloud extends TestCluster {
-  constructor(plan: Partial<PoolPlan> = {}, format = 0) {
+  constructor(plan: Partial<PoolPlan> = {}, format = FORMAT) {
     super();
     this.register("dev1", { gpus: 0, format });
     this.must({ kind: "createPool", at: this.now, requestId: "create", plan: testPlan(plan) });
@@ -41,7 +42,7 @@ class Cloud extends TestCluster {
     for (const { name, state } of this.machines) {
       if (state.kind !== "asked") continue;
       this.must({ kind: "noteMachine", at: this.now, machine: name, is: "made" });
-      this.register(name, { pool: "gpus", gpus: gpusEach, format: 3 });
+      this.register(name, { pool: "gpus", gpus: gpusEach });
     }
     this.settle();
   }
@@ -303,7 +304,7 @@ describe("a pool", () => {
 });
 
 describe("a pool whose machines fail", () => {
-  const hardware = { pool: "gpus", format: 3 };
+  const hardware = { pool: "gpus" };
   const faulty = (kind: string, reason: string) => (cloud: Cloud, name: NodeId) => {
     cloud.register(name, hardware);
     const facts = {
@@ -385,7 +386,7 @@ describe("a pool whose machines fail", () => {
           if (state.kind !== "asked") continue;
           count += 1;
           cloud.must({ kind: "noteMachine", at: cloud.now, machine: name, is: "made" });
-          cloud.register(name, { pool: "gpus", format: 7 });
+          cloud.register(name, { pool: "gpus" });
         }
         cloud.settle();
         for (const job of jobs) {
@@ -524,7 +525,7 @@ describe("a pool whose machines fail", () => {
       const job = cloud.submit({ pool: gpus, nodeCount, ...needs });
       let boots = 0;
       ordered(cloud, (_, name) =>
-        cloud.register(name, { pool: "gpus", format: 7, volumes: ++boots === 1 ? [{ kind, missing }] : [] }),
+        cloud.register(name, { pool: "gpus", volumes: ++boots === 1 ? [{ kind, missing }] : [] }),
       );
       expect(cloud.job(job).state.kind).toBe("starting");
     });
@@ -532,10 +533,10 @@ describe("a pool whose machines fail", () => {
     it("takes no proven machine as a sign that new ones have the tool", () => {
       const cloud = new Cloud({ dedicated: { least: 0, most: 8 } }, 7);
       cloud.gang(1);
-      ordered(cloud, (_, name) => cloud.register(name, { pool: "gpus", format: 7 }));
+      ordered(cloud, (_, name) => cloud.register(name, { pool: "gpus" }));
       cloud.submit({ pool: gpus, nodeCount: 2, ...needs });
       const boot = (_: Cloud, name: NodeId) =>
-        cloud.register(name, { pool: "gpus", format: 7, volumes: [{ kind, missing }] });
+        cloud.register(name, { pool: "gpus", volumes: [{ kind, missing }] });
       expect(ordered(cloud, boot)).toBe(5);
     });
 
@@ -557,7 +558,7 @@ describe("a pool whose machines fail", () => {
       const job = cloud.submit({ pool: gpus, nodeCount: 2, ...needs });
       let boots = 0;
       ordered(cloud, (_, name) =>
-        cloud.register(name, { pool: "gpus", format: 7, volumes: ++boots <= 2 ? [{ kind, missing }] : [] }),
+        cloud.register(name, { pool: "gpus", volumes: ++boots <= 2 ? [{ kind, missing }] : [] }),
       );
       expect(cloud.job(job).state.kind).toBe("starting");
     });
@@ -565,7 +566,7 @@ describe("a pool whose machines fail", () => {
     it("rents for the job again once a machine has the tool", () => {
       const { cloud, job } = start(7);
       cloud.gang(1);
-      ordered(cloud, (_, name) => cloud.register(name, { pool: "gpus", format: 7 }));
+      ordered(cloud, (_, name) => cloud.register(name, { pool: "gpus" }));
       expect(cloud.job(job).state.kind).toBe("starting");
     });
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { clusterOf, runFor, secrets, step } from "./cycle.fixture.ts";
+import { clusterOf, orderByArrival, runFor, secrets, step } from "./cycle.fixture.ts";
 import { cycle } from "./cycle.ts";
 import { changesThatStart } from "./explain/changes.ts";
 import { Forecast } from "./explain/decision.ts";
@@ -81,6 +81,7 @@ describe("memory that jobs ask for", () => {
 
   it("is kept for a job that has waited long, while jobs that ask for none still start", () => {
     const cluster = clusterOf("dev1");
+    orderByArrival(cluster);
     const first = runFor(cluster, 0, memory(30), "dev1");
     const large = cluster.submit(memory(60));
     cluster.skip(STARVATION_LIMIT_MS);

@@ -11,7 +11,7 @@ const HOUR_MS = 3_600_000;
 /** A node with 4 GPUs, in a pool with this order. */
 function cluster(order?: QueueOrder): TestCluster {
   const made = new TestCluster();
-  made.register("dev1", { gpus: 4, format: 2 });
+  made.register("dev1", { gpus: 4 });
   const settings = { pool: DEFAULT_POOL, setupTask: null, healthChecks: [] };
   if (order !== undefined)
     made.must({ kind: "setPool", at: made.now, requestId: "order", ...settings, order });
@@ -133,19 +133,4 @@ describe("a pool that serves its queue by need", () => {
     on.skip(25 * HOUR_MS);
     expect(runAll(on)).toBe("one two");
   });
-});
-
-it("pools of an earlier version keep the order of arrival, and new ones go by need", () => {
-  const on = new TestCluster();
-  on.register("dev1", { gpus: 4, format: 1 });
-  on.submit(limited("day", 24));
-  on.register("dev1", { gpus: 4, format: 2 });
-  on.register("dev2", { gpus: 4, format: 2, pool: "later" });
-  expect(on.state.mesh?.queueOrders).toEqual({ [DEFAULT_POOL]: "arrival" });
-  const pool = poolId("later");
-  for (const [id, turn] of [
-    [on.submit(limited("old", 2)), "null"],
-    [on.submit(limited("new", 2, { pool })), "its time limit"],
-  ] as const)
-    expect(`${describeTurn(on.state, on.job(id), on.now)}`).toContain(turn);
 });

@@ -9,7 +9,6 @@ import {
 import { nodeId } from "../model/ids.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import { TestCluster, testFacts } from "../state/testing/cluster.fixture.ts";
-import { FORMAT } from "../model/format.ts";
 
 const HOUR = 3_600_000;
 
@@ -55,7 +54,7 @@ it("a cloud's restart and a drain's deadline are planned stops too", () => {
   pool.must({
     kind: "registerNode",
     at: pool.now,
-    facts: { ...testFacts("dev1", { format: FORMAT }), faults },
+    facts: { ...testFacts("dev1"), faults },
   });
   expect(start(pool)).toEqual({ nodes: "dev2" });
   expect(start(pool).warning).toContain("dev1 will be stopped by its cloud");

@@ -152,7 +152,7 @@ describe("a job is not preempted", () => {
       const inPool = { pool: poolId("gpus") };
       const plan = testPlan({ dedicated: { least: 0, most } });
       pool.must({ kind: "createPool", at: pool.now, requestId: "create", plan });
-      pool.register("own", { pool: "gpus", format: FORMAT });
+      pool.register("own", { pool: "gpus" });
       pool.switchOn(0, "gpus");
       for (let job = 0; job < 2; job++) pool.runOn("own", "ada", 4, { ...ON_NOTICE, ...inPool });
       pool.ask("bob", 1, inPool);

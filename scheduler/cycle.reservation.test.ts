@@ -49,7 +49,7 @@ describe("a reserved node", () => {
         {
           node: "dev2",
           fits: false,
-          reason: `is reserved until ${new Date(until).toISOString().slice(0, 19)}Z for alice, workspace vision: paper`,
+          reason: `is reserved until ${new Date(until).toISOString().slice(0, 19)}Z for alice, another workspace`,
         },
       ]) as unknown,
     });

@@ -22,8 +22,8 @@ function specOf(file: object): JobSpec {
 class Mesh extends TestCluster {
   constructor() {
     super();
-    this.register("dedicated", { format: 2 });
-    this.register("spot", { format: 2, spot: true });
+    this.register("dedicated");
+    this.register("spot", { spot: true });
   }
 
   settle(): void {
@@ -48,7 +48,7 @@ class Mesh extends TestCluster {
   evict(job: JobId): void {
     this.drain(["spot"], { forMs: 0 });
     this.settle();
-    this.stop(job);
+    this.stopAfterSave(job);
     this.resume("spot");
   }
 }
@@ -68,7 +68,7 @@ describe("spot", () => {
     ]);
     expect(feasibility(mesh.state, specOf({ spot: "prefer", nodeCount: 2 }))).toHaveLength(1);
     expect(feasibility(mesh.state, specOf({ spot: "prefer" }))).toEqual([]);
-    mesh.register("other", { pool: "others", format: 2 });
+    mesh.register("other", { pool: "others" });
     expect(feasibility(mesh.state, specOf({ spot: "only", pool: "others" }))).toEqual([
       { path: "spot", found: "only", allowed: "never: all machines of pool others are dedicated" },
     ]);
@@ -92,7 +92,7 @@ describe("spot", () => {
   it("prefer does not wait for spot machines where there are none", () => {
     mesh.expire("spot");
     const job = mesh.submit(specOf({ spot: "prefer", pool: "others" }));
-    mesh.register("other", { pool: "others", format: 2 });
+    mesh.register("other", { pool: "others" });
     expect(mesh.begin(job)).toBe("other");
   });
 
@@ -200,8 +200,8 @@ describe("spot", () => {
     [true, "terminating"],
     [false, "running"],
   ])("prefer with requeue: %s leaves a job %s on spot when its deadline nears", (requeue, state) => {
-    mesh.register("dedicated", { format: 8 });
-    mesh.register("spot", { format: 8, spot: true });
+    mesh.register("dedicated");
+    mesh.register("spot", { spot: true });
     const deadline = new Date(mesh.now + 240 * MINUTE).toISOString();
     const job = mesh.submit(specOf({ spot: "prefer", requeue, deadline, time: "3h" }));
     expect(mesh.begin(job)).toBe("spot");
@@ -214,8 +214,8 @@ describe("spot", () => {
     [true, "terminating"],
     [false, "running"],
   ])("requeue: %s leaves a job %s when an earlier alternative fits", (requeue, state) => {
-    mesh.register("dedicated", { format: 8 });
-    mesh.register("spot", { format: 8, spot: true });
+    mesh.register("dedicated");
+    mesh.register("spot", { spot: true });
     mesh.drain(["spot"]);
     const job = mesh.submit(
       specOf({ nodeCount: 2, alternatives: [{ nodeCount: 1 }], moveUpAfter: "1m", requeue }),

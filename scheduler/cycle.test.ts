@@ -155,7 +155,7 @@ describe("cycle", () => {
   });
 
   it("gives the same commands for the same arguments", () => {
-    const cluster = bringUp(2);
+    const cluster = bringUp();
     for (let i = 0; i < 6; i++) cluster.submit();
     expect(plan(cluster)).toEqual(plan(cluster));
   });
@@ -179,8 +179,8 @@ describe("cycle", () => {
         });
         // Long enough for all jobs that rest.
         cluster.skip(3_600_000);
-        // Reservations begin and end first. Then jobs that cannot meet their deadline leave spot machines, or the queue.
-        for (const kind of ["turnReservation", "beginDue", "leaveSpot", "cancelLate"])
+        // Reservations begin and end first. Then jobs that are too late or too large leave spot machines, or the queue.
+        for (const kind of ["turnReservation", "beginDue", "leaveSpot", "failForSpace", "cancelLate"])
           for (const command of plan(cluster)) if (command.kind === kind) cluster.must(command);
         const view = cluster.state;
         const { now } = cluster;

@@ -50,7 +50,7 @@ const rules: fc.Arbitrary<Rules> = fc.record({
 /** Three small nodes that everybody shares. */
 function clusterWith({ order, quota, reservedDays }: Rules): TestCluster {
   const on = new QuickCluster();
-  for (const name of nodes) on.register(name, { gpus: 2, format: 2 });
+  for (const name of nodes) on.register(name, { gpus: 2 });
   const settings = { pool: DEFAULT_POOL, setupTask: null, healthChecks: [], order };
   on.must({ kind: "setPool", at: on.now, requestId: "order", ...settings });
   const asked = { workspace: "default", pool: DEFAULT_POOL, gpus: quota, jobs: null };

@@ -8,9 +8,9 @@ describe("any history", () => {
   it("keeps every invariant at every step, and a refused command changes nothing", () => {
     const seen = new Set<string>();
     fc.assert(
-      fc.property(histories(200), ({ format, steps }) => {
+      fc.property(histories(200), ({ steps }) => {
         // The cluster checks all invariants after every command, and throws.
-        const cluster = bringUp(format);
+        const cluster = bringUp();
         for (const command of drawCommands(cluster, steps)) {
           const { kind } = cluster.apply(command);
           const name = command.kind === "changeJob" ? command.change.kind : command.kind;

@@ -61,7 +61,7 @@ describe("any history", () => {
       step("placeGang", 0, 2),
       step("placeGang", 0, 2),
     ];
-    const history = { format: 2, steps: [...placed, step("registerNode", 387, 0)] };
+    const history = { steps: [...placed, step("registerNode", 387, 0)] };
     expect(live(history).log.at(-1)).toHaveProperty("facts.inventory.gpus.1.mig");
     expectSameFromSnapshot(history, Infinity);
   });
@@ -101,8 +101,8 @@ function shorten(state: State): void {
       restoreRecord(state, { kind: "job", job: inShort(job) });
 }
 
-function live({ format, steps }: History): TestCluster {
-  const cluster = bringUp(format);
+function live({ steps }: History): TestCluster {
+  const cluster = bringUp();
   for (const command of drawCommands(cluster, steps)) cluster.apply(command);
   return cluster;
 }

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { FORMAT } from "../model/format.ts";
 import type { JobId } from "../model/ids.ts";
 import { activeAttempt, type JobSpec } from "../model/job/job.ts";
 import { preemptionCostOf } from "./planning/preemption-cost.ts";
@@ -19,7 +20,7 @@ function attempt(cluster: TestCluster, job: JobId, ...names: readonly string[]):
 
 function start(): { readonly cluster: TestCluster; readonly job: JobId } {
   const cluster = new TestCluster();
-  for (const name of ["dev1", "dev2", "dev3"]) cluster.register(name, { format: 2 });
+  for (const name of ["dev1", "dev2", "dev3"]) cluster.register(name);
   return { cluster, job: cluster.submit(spec) };
 }
 
@@ -60,7 +61,7 @@ it("interruptions are no longer counted as in a row once a step was saved betwee
 });
 
 /** Runs a job with snapshots. Each attempt saves some, and then is interrupted or fails. */
-function withSnapshots(format = 3) {
+function withSnapshots(format = FORMAT) {
   const cluster = new TestCluster();
   for (const name of ["dev1", "dev2", "dev3"]) cluster.register(name, { format });
   const job = cluster.submit(spec);
@@ -127,7 +128,7 @@ it.each([
   { holds: "any save, in a log of format 4", format: 4, startsOver: true },
 ] as const)(
   "after a failed resume from a directory with $holds, the job starts over: $startsOver",
-  ({ format = 5, kind = "quiet", savedBytes, isRead, startsOver }) => {
+  ({ format = FORMAT, kind = "quiet", savedBytes, isRead, startsOver }) => {
     const cluster = new TestCluster();
     cluster.register("dev1", { format });
     const job = cluster.submit({ ...spec, resumeArgs: "--resume", maxRetries: 1 });

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { FORMAT } from "../model/format.ts";
 import type { JobId } from "../model/ids.ts";
 import { memberId } from "../model/job/job-array.ts";
 import { DEPENDENCY_RULES, type Dependency } from "../model/job/job.ts";
@@ -54,7 +55,7 @@ const cases: readonly Case[] = [
 
 const HOUR_MS = 3_600_000;
 
-function cluster(format = 2): TestCluster {
+function cluster(format = FORMAT): TestCluster {
   const made = new TestCluster();
   made.register("n1", { format });
   return made;
@@ -117,7 +118,7 @@ describe("a job that waits for one", () => {
       run(on, first, 0);
       expect(free(on, waiting)).toEqual([]);
       expect(taken(on, skipped)).toEqual([]);
-      const reason = expect.stringMatching(/^afternotok:\d+ can not hold: job \d+ never began/);
+      const reason = expect.stringMatching(/^afternotok:\d+ can never be satisfied: job \d+ never began/);
       expect(on.job(last).state).toMatchObject({ kind: "cancelled", reason });
     });
   }
@@ -170,7 +171,7 @@ describe("afterstart", () => {
 
   it.each(["starts", "is cancelled"])("holds for an array when its last task %s", (event) => {
     const on = cluster(3);
-    on.register("n2", { format: 3 });
+    on.register("n2");
     const array = on.submitArray(2);
     const [ofAll, ofFirst] = [follow(on, array), follow(on, memberId(array, 0))];
     const last = memberId(array, 1);

@@ -9,7 +9,7 @@ const shape = { kind: "wholeNode", gpusAtLeast: 1 } as const;
 
 function runJob(spec: Partial<JobSpec> = {}, machine: TestMachine = {}) {
   const cluster = new TestCluster();
-  for (const name of ["dev1", "dev2"]) cluster.register(name, { format: 7, ...machine });
+  for (const name of ["dev1", "dev2"]) cluster.register(name, { ...machine });
   const job = cluster.submit({ checkpoint, shape, priority: -100, ...spec });
   cluster.run(job, "dev1");
   const mayRelease = (): boolean => mayReleaseEarly(cluster.state, cluster.job(job), nodeId("dev1"));

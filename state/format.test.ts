@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { FORMAT } from "../model/format.ts";
 import { nodeId } from "../model/ids.ts";
 import { parseNodeFacts } from "../model/schemas.ts";
 import { TestCluster, testFacts } from "./testing/cluster.fixture.ts";
@@ -22,20 +23,20 @@ it("unknown fields from a newer daemon are left out", () => {
 it("a format comes into force with the last node that understands it, and stays in force", () => {
   const cluster = new TestCluster();
   for (const name of ["n1", "n2", "n3"]) cluster.register(name);
-  expect(upgrade(cluster, 2, ["n1", "n2"])).toEqual([0, 0]);
-  expect(upgrade(cluster, 1, ["n3"])).toEqual([1]);
-  expect(upgrade(cluster, 2, ["n3"])).toEqual([2]);
+  expect(upgrade(cluster, FORMAT + 2, ["n1", "n2"])).toEqual([FORMAT, FORMAT]);
+  expect(upgrade(cluster, FORMAT + 1, ["n3"])).toEqual([FORMAT + 1]);
+  expect(upgrade(cluster, FORMAT + 2, ["n3"])).toEqual([FORMAT + 2]);
   for (const name of ["n1", "n2", "n3"]) cluster.expire(name);
-  expect(formatOf(cluster.state)).toBe(2);
+  expect(formatOf(cluster.state)).toBe(FORMAT + 2);
 });
 
 it("a node that was lost for long does not hold up a format, and may return once it understands the present one", () => {
   const cluster = new TestCluster();
   for (const name of ["n1", "n2"]) cluster.register(name);
   cluster.expire("n2");
-  expect(upgrade(cluster, 1, ["n1"])).toEqual([0]);
+  expect(upgrade(cluster, FORMAT + 1, ["n1"])).toEqual([FORMAT]);
   cluster.skip(VOTER_REPLACE_AFTER_MS_DEFAULT);
-  expect(upgrade(cluster, 1, ["n1"])).toEqual([1]);
+  expect(upgrade(cluster, FORMAT + 1, ["n1"])).toEqual([FORMAT + 1]);
 
   const older = { kind: "registerNode", at: cluster.now, facts: testFacts("n2") } as const;
   expect(cluster.apply(older)).toMatchObject({
@@ -43,6 +44,6 @@ it("a node that was lost for long does not hold up a format, and may return once
     code: "not-permitted",
     reason: expect.stringContaining("upgrade gpumesh on this machine"),
   });
-  cluster.register("n2", { format: 1 });
+  cluster.register("n2", { format: FORMAT + 1 });
   expect(cluster.state.nodes.get(nodeId("n2"))?.state.kind).toBe("ready");
 });

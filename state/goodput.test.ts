@@ -7,7 +7,7 @@ const MINUTE_MS = 60_000;
 
 it("counts the work after the last checkpoint as repeated, and the wait for a lost node as paused", () => {
   const cluster = new TestCluster();
-  for (const name of ["a", "b", "c"]) cluster.register(name, { format: 4 });
+  for (const name of ["a", "b", "c"]) cluster.register(name);
   const job = cluster.submit({ checkpoint: { path: "out", savedBy: "everyNode" } });
   cluster.skip(2 * MINUTE_MS);
   cluster.run(job, "a");

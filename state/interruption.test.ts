@@ -90,7 +90,7 @@ describe("a job that meets an outage", () => {
 
   it("waits until the outage is over without being charged, and keeps its earlier history", () => {
     const cluster = new TestCluster();
-    cluster.register("dev1", { format: 2 });
+    cluster.register("dev1");
     const job = cluster.submit();
     cluster.run(job, "dev1");
     cluster.stop(job);
@@ -103,13 +103,5 @@ describe("a job that meets an outage", () => {
     expect((state.notBefore ?? 0) - state.since).toBe(300_000);
     outage(cluster, job, "engine");
     expect(blamedNodes(cluster.job(job))).toEqual(new Set(["dev1"]));
-  });
-
-  it("is refused as before while a daemon of the mesh does not know outages", () => {
-    const cluster = new TestCluster();
-    cluster.register("dev1", { format: 1 });
-    const job = cluster.submit();
-    for (let times = 0; times < 3; times += 1) outage(cluster, job, "registry");
-    expect(cluster.job(job).state.kind).toBe("failed");
   });
 });

@@ -8,7 +8,7 @@ import { TestCluster, testExit, testSpec } from "./testing/cluster.fixture.ts";
 /** 25 items in three tasks, of which two items may fail. */
 function startMap() {
   const cluster = new TestCluster();
-  for (const name of ["a", "b"]) cluster.register(name, { format: 3 });
+  for (const name of ["a", "b"]) cluster.register(name);
   const content = { id: "0".repeat(64), bytes: 1, nodes: ["a"] };
   const spec = testSpec({ items: { content, count: 25, batch: 10, maxFailures: 2, prefix: "" } });
   const array = { indexes: indexSet([0, 1, 2]), atOnce: null, maxFailures: 2 };
@@ -25,7 +25,7 @@ function startMap() {
 it("a task whose node is lost before its outputs are replicated runs again, and counts once", () => {
   const { cluster, exit, map } = startMap();
   const task = exit(2, "a", 1);
-  cluster.expire("a");
+  cluster.lose("a");
   expect([cluster.job(task).state.kind, map()?.tally]).toEqual(["queued", undefined]);
   cluster.stop(exit(2, "b", 1));
   expect(cluster.job(task)).toMatchObject({ state: { kind: "succeeded" }, failedItems: 1 });

@@ -1,5 +1,4 @@
 import { expect, it } from "vitest";
-import { FORMAT } from "../model/format.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import { describeProblem } from "./checkpoint-warnings.ts";
 import { whyNeverPreempted } from "./protection.ts";
@@ -16,7 +15,7 @@ const withRun = (value: string) => marking("out/$RUN", { environment: [{ name: "
 
 function runBoth(...specs: readonly Partial<JobSpec>[]) {
   const cluster = new TestCluster();
-  for (const name of ["dev0", "dev1"]) cluster.register(name, { format: FORMAT });
+  for (const name of ["dev0", "dev1"]) cluster.register(name);
   const ids = specs.map((spec) => cluster.submit(spec));
   for (const [index, id] of ids.entries()) cluster.run(id, `dev${index}`);
   return { cluster, ids };

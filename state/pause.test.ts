@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { FORMAT } from "../model/format.ts";
 import { nodeId } from "../model/ids.ts";
 import { activeAttempt, type JobSpec } from "../model/job/job.ts";
 import { pausedParts } from "../model/job/pause.ts";
@@ -21,7 +22,7 @@ function running(
   { ranMs = HOUR_MS, ...more }: TestMachine & { ranMs?: number } = {},
 ) {
   const cluster = new TestCluster();
-  const machine = { format: 4, ...more };
+  const machine = more;
   for (const name of ["a", "b", "c"]) cluster.register(name, machine);
   const job = cluster.submit({ ...GANG, ...spec });
   cluster.run(job, "a", "b");
@@ -73,7 +74,7 @@ describe("the wait for a lost node", () => {
 
   it("ends for each job on the node at its own time", () => {
     const cluster = new TestCluster();
-    cluster.register("a", { format: 4 });
+    cluster.register("a");
     const jobs = ["3s", "1m"].map((nodeTimeout) => cluster.submit({ nodeTimeout }));
     for (const job of jobs) cluster.run(job, "a");
     cluster.skip(HOUR_MS);
@@ -89,7 +90,7 @@ describe("the wait for a lost node", () => {
     cluster.must({
       kind: "registerNode",
       at: cluster.now,
-      facts: { ...testFacts("b", { format: 4 }), faults },
+      facts: { ...testFacts("b"), faults },
     });
     cluster.expire("b");
     expect(state()).toBe("terminating");
@@ -150,7 +151,7 @@ describe("a paused job", () => {
           by: "alice",
           change: { kind: "requeue" },
         }),
-      ({ cluster }) => cluster.register("b", { format: 4, bootId: "another" }),
+      ({ cluster }) => cluster.register("b", { bootId: "another" }),
       ({ cluster, job }) => cluster.exit(job, "a", 1),
     ];
     for (const cause of causes) {
@@ -184,7 +185,7 @@ describe("a job that loses a node in its grace period", () => {
     cluster.must({ kind: "changeJob", ...request, change: { kind: "requeue" } });
   }
 
-  function stopping(spec: Partial<JobSpec> = SAVING, format = 8): Scene {
+  function stopping(spec: Partial<JobSpec> = SAVING, format = FORMAT): Scene {
     const scene = running(spec, { format });
     requeue(scene);
     scene.cluster.expire("b");
@@ -211,7 +212,7 @@ describe("a job that loses a node in its grace period", () => {
 
   it.each<[string, (scene: Scene) => unknown]>([
     ["the wait is over", ({ wait }) => wait("b", 60_000)],
-    ["the machine has rebooted", ({ cluster }) => cluster.register("b", { format: 8, bootId: "another" })],
+    ["the machine has rebooted", ({ cluster }) => cluster.register("b", { bootId: "another" })],
     ["it is requeued again", requeue],
     [
       "it is cancelled without a grace period",

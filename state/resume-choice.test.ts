@@ -1,5 +1,4 @@
 import { expect, it } from "vitest";
-import { FORMAT } from "../model/format.ts";
 import type { CheckpointRecord } from "../model/job/checkpoint.ts";
 import { findMarking } from "../model/job/declared-saves.ts";
 import { describeProblem } from "./checkpoint-warnings.ts";
@@ -23,7 +22,7 @@ type Label = keyof typeof LABELS;
 /** A running job whose attempts have taken these snapshots. Each is named after its label, attempt and generation. */
 function withSnapshots(...attempts: readonly (readonly Label[])[]) {
   const cluster = new TestCluster();
-  for (const name of ["dev1", "dev2"]) cluster.register(name, { format: FORMAT });
+  for (const name of ["dev1", "dev2"]) cluster.register(name);
   const id = cluster.submit({ checkpoint: { path: "out", savedBy: "everyNode", automatic: true } });
   for (const [index, labels] of attempts.entries()) {
     if (index > 0) cluster.stop(id);

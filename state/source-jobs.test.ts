@@ -34,12 +34,21 @@ it("refuses to resume a job that runs, or that ended with no checkpoint", () => 
   expect(() => resume(cluster, job)).toThrow("job 1 ended with no checkpoint");
 });
 
-it("one job at a time continues a run, until the checkpoint expires", () => {
+it("one job at a time continues a run, also after its retention", () => {
   const { cluster, job } = cancelledJob();
   const second = resume(cluster, job);
   expect(() => resume(cluster, job)).toThrow("job 2 is already continuing this run");
   cluster.cancel(second);
   cluster.cancel(resume(cluster, job));
+  cluster.skip(RETENTION_MS);
+  cluster.cancel(resume(cluster, job));
+});
+
+it("the checkpoint of a job that has succeeded expires", () => {
+  const { cluster, job } = runningJob();
+  saveCheckpoint(cluster, job);
+  cluster.exit(job, "dev1");
+  cluster.stop(job);
   cluster.skip(RETENTION_MS);
   expect(() => resume(cluster, job)).toThrow("the checkpoint of job 1 expired");
 });

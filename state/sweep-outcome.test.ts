@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { FORMAT } from "../model/format.ts";
 import { jobId, type JobId } from "../model/ids.ts";
 import { memberId } from "../model/job/job-array.ts";
 import type { Dependency } from "../model/job/job.ts";
@@ -16,7 +17,7 @@ const ranked = {
 } as const;
 
 /** A mesh with one sweep, whose trials run one after another. */
-function startSweep(trials: number, rules: SweepRules = {}, format = 3) {
+function startSweep(trials: number, rules: SweepRules = {}, format = FORMAT) {
   const cluster = new TestCluster();
   cluster.register("n1", { format });
   const request = () => ({ at: cluster.now, requestId: `request-${cluster.log.length}` });
@@ -92,7 +93,7 @@ describe("inputs from a sweep", () => {
 
   it("get a second copy while the sweep runs, before any job asks for them", () => {
     const search = startSweep(4);
-    search.cluster.register("n2", { format: 3 });
+    search.cluster.register("n2");
     const [, job] = ["0.5", "1e-5", "0.1"].map((value, index) => search.trial(index, value));
     expect(dueResults(search.cluster)).toMatchObject([{ part: { job }, targets: ["n2"] }]);
     search.trial(3, "1");

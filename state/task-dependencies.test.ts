@@ -1,5 +1,4 @@
 import { expect, it } from "vitest";
-import { FORMAT } from "../model/format.ts";
 import type { JobId } from "../model/ids.ts";
 import { memberId } from "../model/job/job-array.ts";
 import { requeueOf } from "../model/job/job-change.ts";
@@ -9,7 +8,7 @@ import { TestCluster } from "./testing/cluster.fixture.ts";
 
 function cluster(): TestCluster {
   const on = new TestCluster();
-  on.register("n1", { format: FORMAT });
+  on.register("n1");
   return on;
 }
 

@@ -57,7 +57,7 @@ it("a new mesh gives accounts to all but the operators of the whole mesh", () =>
 it("an upgraded mesh has accounts only while the setting is on, and always the same ones", () => {
   const mesh = meshOfFormat(2);
   mesh.set("ann");
-  mesh.cluster.register("n1", { format: 3 });
+  mesh.cluster.register("n1");
   expect(mesh.uid("ann")).toBeUndefined();
   mesh.isolate(true);
   const uid = mesh.uid("ann");

@@ -56,7 +56,7 @@ beforeEach(() => {
   cluster = new TestCluster();
   // Commands lie in the near future, so that running jobs have used no time.
   cluster.skip(Date.now() + 600_000 - cluster.now);
-  for (const name of ["n1", "n2", "n3"]) cluster.register(name, { format: 3 });
+  for (const name of ["n1", "n2", "n3"]) cluster.register(name);
 });
 
 const run = (line: string, ...more: string[]) => bench.run(["slurm", ...line.split(" "), ...more]);
@@ -328,12 +328,12 @@ it("the leader sends neither old jobs nor each waiting task, and one command can
 });
 
 it("counts no pause against the time limit, in queries and for --signal", async ({ onTestFinished }) => {
-  for (const name of ["n1", "n2", "n3"]) cluster.register(name, { format: 4 });
+  for (const name of ["n1", "n2", "n3"]) cluster.register(name);
   const job = running(BATCH);
   cluster.skip(5_100_000);
   cluster.expire("n1");
   cluster.skip(240_000);
-  cluster.register("n1", { format: 4 });
+  cluster.register("n1");
   const clock = vi.spyOn(Date, "now").mockImplementation(() => cluster.now);
   onTestFinished(() => clock.mockRestore());
   // Each command of the test cluster takes a second.

@@ -1,4 +1,5 @@
 import * as grpc from "@grpc/grpc-js";
+import { FORMAT } from "../../model/format.ts";
 import { HANG_MS } from "../../runtime/testing/hang.ts";
 import { parseJobFile } from "../../jobfile/parse-job-file.ts";
 import { toJobSpec } from "../../jobfile/to-job-spec.ts";
@@ -99,6 +100,7 @@ export function machine(name: string): NodeFacts {
     failureDomain: null,
     bootId: "boot-1",
     version: "0",
+    format: FORMAT,
     inventory,
   };
 }
@@ -107,6 +109,18 @@ const nobody = new Directory(MESH_ID, []);
 const noPeers = new Peers(nobody, () => {
   throw new Error("this test calls no other daemon");
 });
+
+/** Peers that have received every upload that they are asked about. */
+export const uploadHolders = {
+  connection: () => ({
+    peer: {
+      hasContent: (_request: unknown, _options: unknown, reply: (error: null, found: object) => void) => {
+        queueMicrotask(() => reply(null, { found: true }));
+        return { cancel() {} };
+      },
+    },
+  }),
+} as unknown as Peers;
 
 /** The context for tests that call the handlers directly. */
 export function contextOf(store: MemoryStore | null, over: Partial<ApiContext> = {}): ApiContext {

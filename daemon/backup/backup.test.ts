@@ -15,7 +15,7 @@ const dir = mkdtempSync(join(tmpdir(), "gm-"));
 afterAll(() => rmSync(dir, { recursive: true }));
 
 const cluster = new TestCluster();
-cluster.register("a", { format: 3 });
+cluster.register("a");
 const job = cluster.submit({ environment: [{ name: "TEXT", value: "é\u2028\n".repeat(30_000) }] });
 const store = new MemoryStore();
 for (const command of cluster.log) await store.propose(command);

@@ -17,7 +17,7 @@ let cluster: TestCluster;
 beforeEach(() => {
   cluster = new TestCluster();
   for (const name of ["blue", "red"]) {
-    cluster.register(`${name}-1`, { pool: name, format: FORMAT, volumes: [{ kind: EXPORT_KIND }] });
+    cluster.register(`${name}-1`, { pool: name, volumes: [{ kind: EXPORT_KIND }] });
     setPool(name);
   }
 });

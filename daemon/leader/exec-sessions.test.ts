@@ -1,6 +1,5 @@
 import { expect, it } from "vitest";
 import { FairPool } from "../../scheduler/cycle.fair-pool.fixture.ts";
-import { FORMAT } from "../../model/format.ts";
 import { nodeId, type JobId } from "../../model/ids.ts";
 import { TestCluster } from "../../state/testing/cluster.fixture.ts";
 import { findSessionChange } from "./exec-sessions.ts";
@@ -29,7 +28,7 @@ it("a session opens with one node's report, and closes only when all nodes of th
 
 it("a pool without preemption: fair commits no sessions", () => {
   const cluster = new TestCluster();
-  cluster.register("dev1", { format: FORMAT });
+  cluster.register("dev1");
   const job = cluster.submit();
   cluster.run(job, "dev1");
   expect(hear(cluster, job, { dev1: true })).toBeNull();

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { FORMAT } from "../../model/format.ts";
 import { cycle } from "../../scheduler/cycle.ts";
 import type { Command } from "../../model/command.ts";
 import { nodeId, poolId, type JobId } from "../../model/ids.ts";
@@ -207,7 +208,7 @@ it("leaks no machine and deletes none that is wanted, while the leader changes a
   expect(most).toBeGreaterThan(2);
 });
 
-function meshWithOrder(name: string, format = 3): TestCluster {
+function meshWithOrder(name: string, format = FORMAT): TestCluster {
   const cluster = new TestCluster();
   const pool = poolId(name);
   cluster.register("dev1", { gpus: 0, format });
@@ -235,11 +236,11 @@ function listAsStopped(cluster: TestCluster, isCreating: boolean, more: Partial<
 it("keeps a stopped machine only if it has the last copy of a data set", () => {
   const cluster = new TestCluster();
   const [at, pool] = [cluster.now, poolId("gpus")];
-  cluster.register("n1", { format: 4 });
+  cluster.register("n1");
   cluster.must({ kind: "createPool", at, requestId: "create", plan: testPlan() });
   for (let count = 0; count < 2; count++) cluster.must({ kind: "askMachine", at, pool, spot: false });
   const names = [...cluster.state.cloud.machines.keys()];
-  for (const name of names) cluster.register(name, { format: 4, pool });
+  for (const name of names) cluster.register(name, { pool });
   const content = { id: "0".repeat(64), bytes: 1, files: 1, nodes: names.slice(0, 1) };
   cluster.must({ kind: "setDataSet", at, requestId: "put", name: "set", content, by: "ann" });
   listAsStopped(cluster, false);

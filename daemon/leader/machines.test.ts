@@ -1,7 +1,6 @@
 import { expect, it, onTestFinished, vi } from "vitest";
 import { listFailureFindings } from "../../scheduler/explain/findings/list-failures.ts";
 import type { Command } from "../../model/command.ts";
-import { FORMAT } from "../../model/format.ts";
 import { eventsOf } from "../../state/events/events.fixture.ts";
 import { TestCluster } from "../../state/testing/cluster.fixture.ts";
 import { testPlan } from "../../state/testing/machines.fixture.ts";
@@ -13,7 +12,7 @@ const { pool } = testPlan();
 /** A pool with orders in one zone. The zone `typo` cannot be listed, and each error has its own text. */
 function begin(choice: string, orders: number) {
   const cluster = new TestCluster();
-  cluster.register("head", { format: FORMAT });
+  cluster.register("head");
   const { now: at, state } = cluster;
   vi.useFakeTimers({ now: at });
   onTestFinished(() => void vi.useRealTimers());

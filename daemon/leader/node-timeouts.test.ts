@@ -12,7 +12,7 @@ beforeEach(async () => {
   const cluster = new TestCluster();
   // Sessions are indexes of the log, and the store's first entry is that of its election.
   cluster.apply({ kind: "cancelLate", at: 0 });
-  for (const name of ["a", "b", "c"]) cluster.register(name, { format: 4 });
+  for (const name of ["a", "b", "c"]) cluster.register(name);
   cluster.run(cluster.submit(), "b");
   cluster.skip(3_600_000);
   cluster.expire("b");

@@ -107,7 +107,7 @@ describe("orders", () => {
 
   it.each(["requeue", "cancel"])("run onPreempt on all nodes of a drained gang, until a %s", (kind) => {
     const cluster = new TestCluster();
-    for (const name of ["n1", "n2"]) cluster.register(name, { format: 3 });
+    for (const name of ["n1", "n2"]) cluster.register(name);
     cluster.run(cluster.submit({ nodeCount: 2, onPreempt: "save" }), "n1", "n2");
     cluster.drain(["n1"], { forMs: 0 });
     cluster.must({ kind: "moveGang", at: cluster.now, job, attempt: 1 });
@@ -181,10 +181,10 @@ describe("orders", () => {
     ended.add("n1");
     expect(orderOf("n1")).toEqual(["stop 1.1", NOTICE_MS]);
     ended.add("n2");
-    for (const name of ["n1", "n2"]) expect(orderOf(name)).toEqual(["end 1.1", STOP_GRACE_MS]);
+    for (const name of ["n1", "n2"]) expect(orderOf(name)).toEqual(["end 1.1", NOTICE_MS]);
     ended.delete("n2");
     cluster.stop(job, "n2");
-    expect(orderOf("n1")).toEqual(["end 1.1", STOP_GRACE_MS]);
+    expect(orderOf("n1")).toEqual(["end 1.1", NOTICE_MS]);
     const request = { requestId: "at-once", by: "bob", now: true } as const;
     cluster.must({ kind: "cancelJob", at: cluster.now, job, ...request });
     expect(orderOf("n1")).toEqual(["kill 1.1", 0]);
@@ -258,7 +258,7 @@ describe("a report is new", () => {
 
   it("to a job that has saved since: only how long the save took", () => {
     const cluster = new TestCluster();
-    cluster.register("dev1", { format: 2 });
+    cluster.register("dev1");
     const id = cluster.submit();
     cluster.run(id, "dev1");
     cluster.skip(90_000);

@@ -8,7 +8,7 @@ import { machineSteps } from "./machine-steps.ts";
 
 it("after a restore, a pool buys and deletes nothing until it is resumed", () => {
   const cluster = new TestCluster();
-  cluster.register("a", { format: 3 });
+  cluster.register("a");
   const [pool, at, view] = [poolId("cloud"), cluster.now, cluster.state];
   const machine = { size: "s", gpus: 1, gpuName: "", cpus: 4, memoryMiB: 8_192, pricePerHour: null };
   const sizes = { dedicated: { least: 2, most: 2 }, spot: { least: 0, most: 0 }, idleSeconds: 60 };
@@ -33,14 +33,16 @@ describe("a machine that was bought after the backup", () => {
   /** It returns with the only copy of a job's newest checkpoint, and the pool gpus is resumed. */
   function restoredWithMachineOf(pool: string) {
     const cluster = new TestCluster();
-    cluster.register("a", { format: 4 });
+    cluster.register("a");
     const [at, view, plan] = [cluster.now, cluster.state, testPlan()];
     cluster.must({ kind: "createPool", at, requestId: "create", plan });
     cluster.must({ kind: "recoverMesh", at, survivor: nodeId("a"), leftBehind: [], restoreEpoch: 5_000 });
-    cluster.register("a", { format: 4 });
+    cluster.register("a");
     const name = machineName("mesh", poolId(pool), 2);
-    const facts = testFacts(name, { format: 4, pool: poolId(pool) });
+    const facts = testFacts(name, { pool: poolId(pool) });
     cluster.must({ kind: "registerNode", at, facts, readmitAs: 7 });
+    const audit = { epoch: 5_000, unknown: [] };
+    cluster.apply({ kind: "noteMachine", at, machine: name, is: "audited", audit });
     const job = cluster.submit({ checkpoint: { path: "out", savedBy: "firstNode" } });
     cluster.run(job, "a");
     const id = "0".repeat(64);

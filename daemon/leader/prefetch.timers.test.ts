@@ -26,7 +26,7 @@ interface Call extends PromiseWithResolvers<void> {
 /** The job is next in the queue. Of the two busy nodes, it can only have dev1. */
 function queueJob(spec: Partial<JobSpec>) {
   const cluster = new TestCluster();
-  for (const name of ["dev1", "dev2", "store"]) cluster.register(name, { format: 7 });
+  for (const name of ["dev1", "dev2", "store"]) cluster.register(name);
   const blocker = cluster.submit({ shape });
   cluster.run(blocker, "dev1");
   cluster.run(cluster.submit({ shape }), "dev2");

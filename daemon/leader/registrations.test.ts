@@ -1,5 +1,4 @@
 import { beforeEach, describe, expect, it, vi } from "vitest";
-import { FORMAT } from "../../model/format.ts";
 import { nodeId, type Session } from "../../model/ids.ts";
 import { testFacts, type TestMachine } from "../../state/testing/cluster.fixture.ts";
 import type { MemoryStore } from "../state-store/testing/memory-store.ts";
@@ -9,8 +8,7 @@ import { Registrations } from "./registrations.ts";
 import { Boots } from "./boots.ts";
 
 const node = nodeId("n1");
-const facts = (machine: TestMachine = {}): string =>
-  JSON.stringify(testFacts(node, { format: FORMAT, ...machine }));
+const facts = (machine: TestMachine = {}): string => JSON.stringify(testFacts(node, { ...machine }));
 
 const boots = new Boots({ heardAtMs: () => -Infinity, silentMs: () => 0 }, () => false);
 let store: MemoryStore;

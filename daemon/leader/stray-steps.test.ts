@@ -12,7 +12,7 @@ const other = poolId("other");
 
 function deletedPool() {
   const cluster = new TestCluster();
-  cluster.register("a", { format: 6 });
+  cluster.register("a");
   const { now: at, state } = cluster;
   for (const name of [pool, other])
     cluster.must({ kind: "createPool", at, requestId: name, plan: testPlan({ pool: name }) });

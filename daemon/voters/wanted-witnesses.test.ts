@@ -24,14 +24,14 @@ function named(letters: string): readonly NodeId[] {
 }
 
 describe("the witnesses that a mesh should have", () => {
-  it("are its dedicated machines, or all if fewer than two are dedicated", () => {
+  it("are its dedicated machines, or all if none is dedicated", () => {
     expect(wanted(mesh(dedicated))).toBe("a");
-    expect(wanted(mesh(dedicated, spot, spot))).toBe("abc");
+    expect(wanted(mesh(spot, spot, spot))).toBe("abc");
     expect(wanted(mesh(spot, dedicated, spot, dedicated))).toBe("bd");
   });
 
-  it("are a single dedicated machine alone, once all nodes can pause, and with the voters that were promoted", () => {
-    const cluster = mesh(...[dedicated, spot, spot, spot].map((machine) => ({ ...machine, format: 4 })));
+  it("are a single dedicated machine alone, and with the voters that were promoted", () => {
+    const cluster = mesh(dedicated, spot, spot, spot);
     expect(wanted(cluster)).toBe("a");
     expect(wanted(cluster, [1, 2, 4])).toBe("abd");
   });

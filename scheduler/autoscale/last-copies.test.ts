@@ -6,7 +6,6 @@ import { dueResults } from "../../state/artifacts/plan.fixture.ts";
 import { TestCluster } from "../../state/testing/cluster.fixture.ts";
 import { testPlan } from "../../state/testing/machines.fixture.ts";
 import { autoscale } from "./autoscale.ts";
-import { EVACUATION_MS_MAX } from "../../model/pool/machine.ts";
 
 const pool = poolId("gpus");
 let cluster: TestCluster;
@@ -14,7 +13,7 @@ let first: string;
 let second: string;
 beforeEach(() => {
   cluster = new TestCluster();
-  cluster.register("n1", { format: 3 });
+  cluster.register("n1");
   cluster.must({ kind: "createPool", at: cluster.now, requestId: "create", plan: testPlan() });
   [first, second] = [addMachine(), addMachine()];
 });
@@ -22,7 +21,7 @@ beforeEach(() => {
 function addMachine(): string {
   cluster.must({ kind: "askMachine", at: cluster.now, pool, spot: false });
   const name = [...cluster.state.cloud.machines.keys()].at(-1) ?? "";
-  cluster.register(name, { format: 3, pool });
+  cluster.register(name, { pool });
   return name;
 }
 
@@ -45,24 +44,24 @@ function checkpointOn(...nodes: readonly string[]): JobId {
   return job;
 }
 
-it("keeps one of two idle machines that hold a checkpoint, until the job has ended", () => {
-  const job = checkpointOn(first, second);
-  expect(survivors()).toEqual([first]);
-  cluster.cancel(job);
-  cluster.stop(job, "n1");
+it("keeps idle machines that hold a checkpoint, until a node that stays has a copy", () => {
+  checkpointOn(first, second);
+  expect(survivors()).toEqual([first, second]);
+  const changes = [{ id: "0".repeat(64), node: nodeId("n1"), isThere: true }];
+  cluster.must({ kind: "noteCopies", at: cluster.now, changes });
   expect(survivors()).toEqual([]);
 });
 
 it("does not count the copy on a lost node", () => {
-  cluster.register("n2", { format: 3 });
+  cluster.register("n2");
   checkpointOn("n2", second);
   cluster.expire("n2");
   expect(survivors()).toEqual([second]);
 });
 
 it("keeps a machine whose unreadable results no copy has", () => {
-  cluster.register("n1", { format: 8 });
-  for (const name of [first, second]) cluster.register(name, { format: 8, pool });
+  cluster.register("n1");
+  for (const name of [first, second]) cluster.register(name, { pool });
   for (const name of [first, second]) {
     const job = cluster.submit({ pool });
     cluster.run(job, name);
@@ -73,9 +72,7 @@ it("keeps a machine whose unreadable results no copy has", () => {
     if (name === first) cluster.must({ ...note, part: { ...part, hasUnreadable: true } });
     cluster.must({ ...note, part });
   }
-  const logs = logsOnNodes(cluster.state, [nodeId(first), nodeId(second)]);
-  const changes = Array.from(logs, ({ id }) => ({ id, node: nodeId("n1"), isThere: true }));
-  cluster.must({ kind: "noteCopies", at: cluster.now, changes });
+  copyLogs();
   expect(survivors()).toEqual([first]);
   cluster.skip(365 * 86_400_000);
   expect(survivors()).toEqual([first]);
@@ -108,10 +105,10 @@ it.each([
   ["declared lost", { holders: [], lost: { reason: "too large" } }],
 ])("keeps an idle machine until the files of any ended attempt are %s", (_, outcome) => {
   const part = cancelledOn(first);
-  expect(dueResults(cluster)).toEqual([]);
   expect(survivors()).toEqual([first]);
-  expect(dueResults(cluster)).toMatchObject([{ part, targets: ["n1"], why: "evacuation" }]);
+  expect(dueResults(cluster)).toMatchObject([{ part, targets: ["n1"] }]);
   cluster.must({ kind: "noteResultCopy", at: cluster.now, part: { ...part, ...outcome } });
+  copyLogs();
   expect(dueResults(cluster)).toEqual([]);
   expect(autoscale(cluster.state, cluster.now)).toMatchObject([{ kind: "giveUpMachine", machine: first }]);
 });
@@ -122,17 +119,9 @@ it.each([false, true])("deletes a pool without moving its files only if told so:
   expect(survivors()).toEqual(atOnce ? [] : [first]);
 });
 
-it("does not pay for ever for a machine whose files cannot be moved", () => {
-  const part = cancelledOn(first);
-  expect(survivors()).toEqual([first]);
-  cluster.skip(EVACUATION_MS_MAX);
-  expect(survivors()).toEqual([]);
-  expect(dueResults(cluster)).toMatchObject([{ part, why: "orphan" }]);
-});
-
 it("keeps a lost machine only if it has the last copy of a data set", () => {
-  cluster.register("n1", { format: 4 });
-  for (const name of [first, second]) cluster.register(name, { format: 4, pool });
+  cluster.register("n1");
+  for (const name of [first, second]) cluster.register(name, { pool });
   const content = { id: "0".repeat(64), bytes: 1, files: 1, nodes: [first] };
   cluster.must({ kind: "setDataSet", at: cluster.now, requestId: "put", name: "set", content, by: "ann" });
   for (const name of [first, second]) cluster.expire(name);
@@ -142,8 +131,8 @@ it("keeps a lost machine only if it has the last copy of a data set", () => {
 it.each([false, true])(
   "lets no lost machine count on one that goes with it, unless told so: %s",
   (atOnce) => {
-    cluster.register("n1", { format: 6 });
-    for (const name of [first, second]) cluster.register(name, { format: 6, pool });
+    cluster.register("n1");
+    for (const name of [first, second]) cluster.register(name, { pool });
     const content = { id: "0".repeat(64), bytes: 1, files: 1, nodes: [first, second] };
     cluster.must({ kind: "setDataSet", at: cluster.now, requestId: "put", name: "set", content, by: "ann" });
     cluster.expire(second);
@@ -153,7 +142,7 @@ it.each([false, true])(
 );
 
 it("drains the rented machines of a deleted pool, and lets their jobs finish", () => {
-  cluster.register("own", { format: 3, pool });
+  cluster.register("own", { pool });
   cluster.run(cluster.submit({ pool }), first);
   cluster.must({ kind: "deletePool", at: cluster.now, requestId: "delete", pool, atOnce: false });
   expect(survivors()).toEqual([first]);
@@ -162,9 +151,9 @@ it("drains the rented machines of a deleted pool, and lets their jobs finish", (
 });
 
 it.each([false, true])("keeps a deleted pool's only exporter, unless told so: %s", (atOnce) => {
-  cluster.register("n1", { format: 6 });
-  cluster.register(second, { format: 6, pool });
-  cluster.register(first, { format: 6, pool, volumes: [{ kind: EXPORT_KIND }] });
+  cluster.register("n1");
+  cluster.register(second, { pool });
+  cluster.register(first, { pool, volumes: [{ kind: EXPORT_KIND }] });
   const bucket = { path: "/export", kind: "s3", source: "models" } as const;
   const job = cluster.submit({ export: { bucket, everySeconds: 0, merge: false } });
   cluster.run(job, "n1");
@@ -173,3 +162,9 @@ it.each([false, true])("keeps a deleted pool's only exporter, unless told so: %s
   cluster.must({ kind: "deletePool", at: cluster.now, requestId: "delete", pool, atOnce });
   expect(survivors()).toEqual(atOnce ? [] : [first]);
 });
+
+function copyLogs(): void {
+  const logs = logsOnNodes(cluster.state, [nodeId(first), nodeId(second)]);
+  const changes = Array.from(logs, ({ id }) => ({ id, node: nodeId("n1"), isThere: true }));
+  cluster.must({ kind: "noteCopies", at: cluster.now, changes });
+}

@@ -12,7 +12,7 @@ const pool = poolId("cloud");
 let cluster: TestCluster;
 beforeEach(() => {
   cluster = new TestCluster();
-  cluster.register("n1", { format: 2 });
+  cluster.register("n1");
   cluster.must({
     kind: "createPool",
     at: cluster.now,
@@ -83,10 +83,10 @@ it("jobs that nobody has submitted get machines in a plan, and change nothing", 
 });
 
 it("the plan and the findings give one reason for a machine with unknown files", () => {
-  cluster.register("n1", { format: 5 });
+  cluster.register("n1");
   settle();
   const [name = nodeId("")] = cluster.state.cloud.machines.keys();
-  cluster.register(name, { format: 5, pool });
+  cluster.register(name, { pool });
   cluster.must({
     kind: "recoverMesh",
     at: cluster.now,

@@ -50,13 +50,22 @@ it("two nodes that each hold their own part have one copy", () => {
   });
 });
 
-it("a job that failed at its time limit can be resumed while its checkpoint is kept", () => {
+it("a job that failed at its time limit can be resumed also after its retention", () => {
   const { cluster, job } = runningJob({ maxRunSeconds: 1 });
   cluster.must({ kind: "endOverdue", at: cluster.now, job, attempt: 1, withNotice: true });
   saveCheckpoint(cluster, job);
   cluster.stop(job);
   const shownAfter = (ms: number) => checkpointStatus(cluster.state, cluster.job(job), cluster.now + ms);
   expect(shownAfter(0)?.resumableUntilMs).toBeGreaterThan(cluster.now);
+  expect(shownAfter(RETENTION_MS)?.resumableUntilMs).toBeGreaterThan(cluster.now + RETENTION_MS);
+});
+
+it("the checkpoint of a job that has succeeded expires", () => {
+  const { cluster, job } = runningJob();
+  saveCheckpoint(cluster, job);
+  cluster.exit(job, "dev1");
+  cluster.stop(job);
+  const shownAfter = (ms: number) => checkpointStatus(cluster.state, cluster.job(job), cluster.now + ms);
   expect(shownAfter(RETENTION_MS)?.resumableUntilMs).toBeUndefined();
   expect(shownAfter(RETENTION_MS)?.whyNone).toContain("expired");
 });

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { FORMAT } from "../../model/format.ts";
 import { logsKey } from "../../model/copies.ts";
 import { nodeId, type JobId, type NodeId } from "../../model/ids.ts";
 import { resultsKey } from "../../model/job/results.ts";
@@ -22,7 +23,7 @@ class World {
   readonly #format: number;
   #serial = 0;
 
-  constructor(format = 4) {
+  constructor(format = FORMAT) {
     this.#format = format;
   }
 

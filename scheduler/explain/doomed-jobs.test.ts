@@ -1,5 +1,4 @@
 import { expect, it } from "vitest";
-import { FORMAT } from "../../model/format.ts";
 import type { JobId } from "../../model/ids.ts";
 import { memberId } from "../../model/job/job-array.ts";
 import { TestCluster } from "../../state/testing/cluster.fixture.ts";
@@ -7,7 +6,7 @@ import { describeDoomed } from "./doomed-jobs.ts";
 
 function cluster(): TestCluster {
   const on = new TestCluster();
-  on.register("n1", { format: FORMAT });
+  on.register("n1");
   return on;
 }
 

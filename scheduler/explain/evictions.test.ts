@@ -30,9 +30,9 @@ const beside = (job: JobId): Past => pastOfPool(cluster.state, cluster.job(job),
 
 beforeEach(() => {
   cluster = new TestCluster();
-  cluster.register("dedicated", { format: 2 });
-  for (const name of ["spot1", "spot2"]) cluster.register(name, { format: 2, spot: true });
-  cluster.register("elsewhere", { format: 2, spot: true, pool: "other" });
+  cluster.register("dedicated");
+  for (const name of ["spot1", "spot2"]) cluster.register(name, { spot: true });
+  cluster.register("elsewhere", { spot: true, pool: "other" });
 });
 
 describe("the evictions in the pool of a job", () => {

@@ -4,7 +4,7 @@ import { explainWait } from "./wait.ts";
 
 it("says why a job is paused, until when, and how to end the wait", () => {
   const cluster = new TestCluster();
-  for (const name of ["a", "b", "c"]) cluster.register(name, { format: 4 });
+  for (const name of ["a", "b", "c"]) cluster.register(name);
   const job = cluster.submit();
   cluster.run(job, "b");
   cluster.skip(3_600_000);

@@ -18,7 +18,7 @@ function run(cluster: TestCluster, user: string, hours: number): JobId {
 
 it("adds up what jobs have used, whether their records are still there or not", () => {
   const cluster = new TestCluster();
-  cluster.register("one", { format: 2 });
+  cluster.register("one");
   // The clock starts on Tuesday, 2023-11-14.
   const first = run(cluster, "alice", 1);
   run(cluster, "alice", 2);

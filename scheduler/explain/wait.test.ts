@@ -119,13 +119,15 @@ describe("a queued job", () => {
     const c = cluster("dev1");
     const job = c.submit();
     c.run(job, "dev1");
-    c.expire("dev1", "silent");
-    expect(explainWait(c.state, job, c.now)).toMatchObject({ because: "node dev1 was lost: silent" });
+    c.lose("dev1", "silent");
+    expect(explainWait(c.state, job, c.now)).toMatchObject({
+      because: "node dev1 was lost: silent, and it did not return within 1 s more",
+    });
   });
 
   it("names the outage that prevents its preparation", () => {
     const c = cluster("dev1");
-    c.register("dev1", { format: 2 });
+    c.register("dev1");
     const job = c.submit();
     for (const reason of ["too many requests", "still too many"]) {
       c.place(job, "dev1");
@@ -141,7 +143,7 @@ describe("a queued job", () => {
     const job = c.submit();
     for (const reason of ["silent", "silent again"]) {
       c.run(job, "dev1");
-      c.expire("dev1", reason);
+      c.lose("dev1", reason);
       c.register("dev1");
     }
     const { state } = c.job(job);
@@ -150,7 +152,7 @@ describe("a queued job", () => {
       kind: "rest",
       summary:
         `next attempt at ${new Date(until).toISOString().slice(0, 19)}Z: 2 attempts in a row were interrupted, ` +
-        "the last one because node dev1 was lost: silent again",
+        "the last one because node dev1 was lost: silent again, and it did not return within 1 s more",
       until,
     });
     expect(explainWait(c.state, job, until)).toMatchObject({ kind: "resources", available: 1 });

@@ -2,7 +2,6 @@ import fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
 import { FairPool, MINUTE_MS, ON_NOTICE } from "../cycle.fair-pool.fixture.ts";
 import { plan } from "../cycle.fixture.ts";
-import { FORMAT } from "../../model/format.ts";
 import type { JobId } from "../../model/ids.ts";
 import { findReservation } from "../../model/job/job-reservation.ts";
 import type { JobSpec } from "../../model/job/job.ts";
@@ -112,8 +111,7 @@ describe("when many urgent jobs preempt in one plan", () => {
   function fill({ low, high }: typeof fullPools extends fc.Arbitrary<infer Drawn> ? Drawn : never) {
     const pool = new FairPool(0, null);
     const withoutDocker = { volumes: [{ kind: "container", missing: "no Docker" }] } as const;
-    for (const name of NODES)
-      pool.register(name, { format: FORMAT, ...(name.startsWith("bare") && withoutDocker) });
+    for (const name of NODES) pool.register(name, { ...(name.startsWith("bare") && withoutDocker) });
     for (const { gpus, nodeCount, minutes } of low) {
       pool.ask("ada", gpus, { nodeCount, priority: "low" });
       pool.after(minutes);

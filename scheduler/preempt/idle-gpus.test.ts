@@ -1,15 +1,15 @@
 import { describe, expect, it } from "vitest";
+import { FORMAT } from "../../model/format.ts";
 import { FairPool, MINUTE_MS, ON_NOTICE } from "../cycle.fair-pool.fixture.ts";
 import { describeFairPreemption } from "../explain/fair-preemption.ts";
 import type { JobId } from "../../model/ids.ts";
 import { Visibility } from "../../state/visibility.ts";
-import { FORMAT } from "../../model/format.ts";
 
 const NODES = "dev1 dev2 dev3 dev4";
 const FIVE_MINUTES = { maxRunSeconds: 300 };
 
 /** ada's gang has run on four nodes for 31 minutes. bob's job "trial" has succeeded before, in 5 minutes. */
-function withGang({ hasSecondJob = false, format = 8 } = {}) {
+function withGang({ hasSecondJob = false, format = FORMAT } = {}) {
   const pool = new FairPool(hasSecondJob ? 5 : 4, 1_800, format);
   const trial = pool.runOn("dev1", "bob", 1, { name: "trial" });
   pool.skip(5 * MINUTE_MS);
@@ -111,7 +111,7 @@ describe("a short job", () => {
     pool.after(31);
     pool.expire("dev4");
     pool.after(1);
-    pool.register("dev4", { format: FORMAT });
+    pool.register("dev4");
     pool.finish(test);
     pool.after(0);
     expect([pool.where(gang), pool.where(older)]).toEqual([NODES, "queued"]);
@@ -207,7 +207,7 @@ describe("a short job", () => {
 
   it("stops no colleague's gang for a user who holds a node", () => {
     const { pool } = withGang();
-    pool.register("dev5", { format: FORMAT });
+    pool.register("dev5");
     pool.runOn("dev5", "bob", 8);
     pool.ask("bob", 1, FIVE_MINUTES);
     pool.after(2);

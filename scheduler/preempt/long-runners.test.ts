@@ -2,7 +2,6 @@ import { describe, expect, it } from "vitest";
 import { plan } from "../cycle.fixture.ts";
 import { nextDue } from "../cycle.ts";
 import { describeTurn } from "../explain/turn.ts";
-import { FORMAT } from "../../model/format.ts";
 import { DEFAULT_POOL, type JobId } from "../../model/ids.ts";
 import type { JobSpec } from "../../model/job/job.ts";
 import { LENDING_FACTOR } from "../../model/queueing/need.ts";
@@ -19,7 +18,7 @@ function settle(on: TestCluster): readonly JobId[] {
     for (const command of commands) {
       on.must(command);
       if (command.kind === "placeGang") on.prepare(command.job);
-      if (command.kind === "makeRoom") for (const { job } of command.victims) on.stop(job);
+      if (command.kind === "makeRoom") for (const { job } of command.victims) on.stopAfterSave(job);
     }
   return [...on.state.activeJobs()].map(({ id }) => id);
 }
@@ -30,9 +29,9 @@ function finish(on: TestCluster, job: JobId): void {
 }
 
 /** A node with 4 GPUs, which one job of alice fills. */
-function filledBy(spec: Partial<JobSpec>, format = 2): { readonly on: TestCluster; readonly long: JobId } {
+function filledBy(spec: Partial<JobSpec>): { readonly on: TestCluster; readonly long: JobId } {
   const on = new TestCluster();
-  on.register("dev1", { gpus: 4, format });
+  on.register("dev1", { gpus: 4 });
   const long = on.submit({ name: "long", ...sized(4), ...spec }, undefined, "alice");
   settle(on);
   return { on, long };
@@ -52,7 +51,7 @@ describe("a job without a time limit", () => {
     on.skip(60_000);
     expect(settle(on)).toEqual([small]);
     expect(on.job(long).history[0]?.outcome).toMatchObject({
-      reason: `job ${small} (much smaller) takes its place`,
+      reason: `job ${small} (much smaller) takes its place; no work was lost, if the program loads its save`,
     });
     expect(describeTurn(on.state, on.job(long), on.now)).toContain(
       "4 GPUs for 2 h, based on its run time so far",
@@ -71,7 +70,7 @@ describe("a job without a time limit", () => {
   });
 
   it("waits for its next save if it does not save on notice", () => {
-    const { on, long } = filledBy({}, FORMAT);
+    const { on, long } = filledBy({});
     on.must({ kind: "noteCheckpoint", at: on.now + 1, job: long });
     on.skip(10 * HOUR_MS);
     const small = on.submit(short, undefined, "alice");

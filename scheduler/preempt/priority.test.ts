@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { clusterOf, gpus, runFor, step } from "../cycle.fixture.ts";
+import { clusterOf, gpus, orderByArrival, runFor, step } from "../cycle.fixture.ts";
 import { jobId, type JobId } from "../../model/ids.ts";
 import { STARVATION_LIMIT_MS } from "./job-reservations.ts";
 import { PREEMPTIONS_MAX } from "../../state/preemption.ts";
@@ -166,6 +166,7 @@ describe("a job that does not fit", () => {
 
   it("is placed in the end, even if small jobs keep coming", () => {
     const cluster = clusterOf("dev1", "dev2");
+    orderByArrival(cluster);
     const ends = new Map<JobId, number>();
     const minute = (): readonly string[] => {
       for (const [job, at] of ends) {

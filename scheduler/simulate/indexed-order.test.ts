@@ -41,7 +41,7 @@ function queued(id: number, more: Pick<JobRecord, "spec"> & Partial<JobRecord>):
 
 function cluster(): TestCluster {
   const made = new TestCluster();
-  made.register("dev1", { gpus: 4, format: 2 });
+  made.register("dev1", { gpus: 4 });
   return made;
 }
 
@@ -114,7 +114,7 @@ describe("the index of the queue's order", () => {
         const due = nextDue(view, now);
         return [cycle(view, now, options), due, cycle(view, due ?? now, options)];
       });
-    const nodes = ["dev1", "dev2"].map((name) => testFacts(name, { gpus: 4, format: 2 }));
+    const nodes = ["dev1", "dev2"].map((name) => testFacts(name, { gpus: 4 }));
     fc.assert(
       fc.property(fc.array(jobs, { minLength: 30, maxLength: 40 }), (workload) => {
         expect(simulate(nodes, workload, { ...options, onDecided })).toHaveLength(workload.length);

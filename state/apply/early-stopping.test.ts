@@ -24,7 +24,7 @@ class Search extends TestCluster {
   constructor(rules: SweepRules = ASHA) {
     super();
     this.#rules = rules;
-    this.register("a", { format: 3 });
+    this.register("a");
     const sweep = { name: "s", file: "", trials: 9, atOnce: 9, ...rules };
     this.must({ kind: "submitSweep", at: this.now, requestId: "sweep", submittedBy: "alice", sweep });
   }
@@ -101,7 +101,7 @@ describe("early stopping", () => {
     const search = new Search();
     const job = search.trial(1);
     search.expire("a");
-    search.register("a", { format: 3, bootId: "second" });
+    search.register("a", { bootId: "second" });
     search.run(job, "a");
     expect([search.note(job, [1, 1], 1), search.note(job, [7], 2)]).toEqual(["refused", "refused"]);
     search.end(job, [7, 7], 1);

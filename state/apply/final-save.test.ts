@@ -26,7 +26,7 @@ it("counts a save at SIGTERM as saved work, from format 7 on", () => {
 
 it("does not count the copy of that save as lost work", () => {
   const cluster = new TestCluster();
-  for (const name of ["dev1", "dev2"]) cluster.register(name, { format: 7 });
+  for (const name of ["dev1", "dev2"]) cluster.register(name);
   const job = cluster.submit({ checkpoint: { path: "out", savedBy: "everyNode", automatic: true } });
   cluster.run(job, "dev1");
   cluster.skip(600_000);

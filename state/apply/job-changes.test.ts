@@ -8,7 +8,7 @@ import { TestCluster, testFacts, testSpec } from "../testing/cluster.fixture.ts"
 let cluster: TestCluster;
 beforeEach(() => {
   cluster = new TestCluster();
-  for (const name of ["a", "b"]) cluster.register(name, { format: 3 });
+  for (const name of ["a", "b"]) cluster.register(name);
 });
 
 const request = () => ({ at: cluster.now, requestId: `request-${cluster.log.length}` });
@@ -56,7 +56,7 @@ describe("a hold", () => {
     const array = cluster.submitArray(4);
     cluster.run(memberId(array, 0), "b");
     change("hold", array);
-    cluster.expire("b");
+    cluster.lose("b");
     cluster.cancel(memberId(array, 1));
     change("release", memberId(array, 3));
     expect(queue()).toEqual([memberId(array, 3)]);
@@ -114,7 +114,7 @@ describe("a restore", () => {
     cluster.expire("b");
     change("release", running);
     expect([submitTrial(sweep, 0).kind, queue()]).toEqual(["refused", []]);
-    cluster.register("b", { format: 3 });
+    cluster.register("b");
     cluster.stop(running);
     expect(queue()).toEqual([running]);
   });
@@ -124,7 +124,7 @@ describe("a restore", () => {
     restore();
     const floor = cluster.state.mesh?.jobFloor ?? 0;
     cluster.must(recovery());
-    cluster.register("c", { format: 3 });
+    cluster.register("c");
     addUser("bob");
     expect(cluster.submit()).toBeGreaterThan(floor);
     expect(cluster.plan(old, "a").attempt).toBe(restoreEpoch + 1_001);
@@ -139,7 +139,7 @@ describe("a restore", () => {
       cluster.apply({
         kind: "registerNode",
         at: cluster.now,
-        facts: testFacts("late", { format: 3 }),
+        facts: testFacts("late"),
         readmitAs,
       });
     expect(register(7).kind).toBe("refused");

@@ -65,7 +65,10 @@ describe("removing jobs", () => {
     const never = { kind: "submitJob", at: cluster.now, requestId: "never", submittedBy: "bob" } as const;
     expect(
       cluster.apply({ ...never, spec: { ...spec, after: [{ rule: "afternotok", job }] } }),
-    ).toMatchObject({ kind: "refused", reason: `afternotok:${job} can not hold: job ${job} has succeeded` });
+    ).toMatchObject({
+      kind: "refused",
+      reason: `afternotok:${job} can never be satisfied: job ${job} has succeeded`,
+    });
   });
 
   it("adds what they have used to the sums of the day", () => {
@@ -78,7 +81,7 @@ describe("removing jobs", () => {
     remove(cluster, again);
     const [day] = cluster.state.days.values();
     expect(day?.sums).toEqual([
-      expect.objectContaining({ name: "train", jobs: 2, succeeded: 1, runSeconds: 124, gpuSeconds: 248 }),
+      expect.objectContaining({ name: "train", jobs: 2, succeeded: 1, runSeconds: 124, gpuSeconds: 256 }),
     ]);
   });
 

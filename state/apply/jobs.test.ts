@@ -62,7 +62,8 @@ describe("cancelJob", () => {
     cluster.exit(job, "dev1");
     expect(cluster.apply(cancel)).toMatchObject({
       code: "impossible",
-      reason: "job 1 cannot be cancelled: it has succeeded, and its processes are being stopped",
+      reason:
+        "job 1 cannot be cancelled: it has succeeded, and its processes are being stopped; to end it now: gpumesh job cancel 1 --now",
     });
     cluster.stop(job);
     expect(cluster.apply(cancel)).toMatchObject({
@@ -74,7 +75,7 @@ describe("cancelJob", () => {
 
 it("a job is killed on request, even in its grace period, but only once", () => {
   const cluster = new TestCluster();
-  cluster.register("dev1", { format: 2 });
+  cluster.register("dev1");
   const [running, ending, failed] = [
     cluster.submit(),
     cluster.submit(),

@@ -1,5 +1,4 @@
 import { expect, it } from "vitest";
-import { FORMAT } from "../../model/format.ts";
 import type { Problem } from "../../model/pool/pool-plan.ts";
 import { eventsOf } from "../events/events.fixture.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
@@ -9,7 +8,7 @@ const { pool } = testPlan();
 
 function begin(options = {}): TestCluster {
   const cluster = new TestCluster();
-  cluster.register("head", { format: FORMAT });
+  cluster.register("head");
   const plan = testPlan({ choices: [{ name: "a", machine: {}, options }], spot: { least: 0, most: 1 } });
   cluster.must({ kind: "createPool", at: cluster.now, requestId: "create", plan });
   return cluster;

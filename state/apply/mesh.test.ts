@@ -112,7 +112,7 @@ describe("addJoinToken", () => {
 describe("a join token with terms", () => {
   function meshWithTerms(terms: JoinTerms): TestCluster {
     const cluster = new TestCluster();
-    cluster.register("dev1", { format: 2 });
+    cluster.register("dev1");
     cluster.must({ kind: "addJoinToken", at: 2, id: "t1", secretHash: "hash", expiresAt: 100, terms });
     return cluster;
   }

@@ -1,6 +1,5 @@
 import { beforeEach, expect, it } from "vitest";
 import type { ApplyResult } from "../../model/command.ts";
-import { FORMAT } from "../../model/format.ts";
 import { nodeId, poolId } from "../../model/ids.ts";
 import { findNodeSettings } from "../../model/pool/node-settings.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
@@ -15,20 +14,20 @@ const poolOfNode = (): string | undefined => cluster.node("a").facts?.pool;
 
 beforeEach(() => {
   cluster = new TestCluster();
-  cluster.register("a", { format: FORMAT });
+  cluster.register("a");
 });
 
 it("a move outlasts a restart, a loss and a reboot, until the daemon names another pool", () => {
   move("first");
   move("second");
-  cluster.register("a", { format: FORMAT });
+  cluster.register("a");
   expect(poolOfNode()).toBe("second");
   cluster.expire("a");
-  cluster.register("a", { format: FORMAT, bootId: "next" });
+  cluster.register("a", { bootId: "next" });
   expect(poolOfNode()).toBe("second");
-  cluster.register("a", { format: FORMAT, bootId: "next", pool: "edited" });
+  cluster.register("a", { bootId: "next", pool: "edited" });
   expect(poolOfNode()).toBe("edited");
-  cluster.register("a", { format: FORMAT, bootId: "next" });
+  cluster.register("a", { bootId: "next" });
   expect(poolOfNode()).toBe("default");
 });
 
@@ -78,7 +77,7 @@ it("a rented machine stays in its pool", () => {
   cluster.must({ kind: "createPool", ...request(), plan });
   cluster.must({ kind: "askMachine", at: cluster.now, pool: plan.pool, spot: false });
   const [node] = cluster.state.cloud.machines.keys();
-  cluster.register(node!, { format: FORMAT, pool: plan.pool });
+  cluster.register(node!, { pool: plan.pool });
   expect(
     cluster.apply({ kind: "moveNode", ...request(), node: node!, pool: poolId("default") }),
   ).toMatchObject({

@@ -16,7 +16,9 @@ function remove(cluster: TestCluster, name: string): ApplyResult {
   return cluster.apply({ kind: "removeNode", at: cluster.now, requestId, node: nodeId(name), by: "ann" });
 }
 
+/** Empties the node first, as the leader does. */
 function forget(cluster: TestCluster, name: string): ApplyResult {
+  cluster.apply({ kind: "noteCopies", at: cluster.now, changes: [], emptied: nodeId(name) });
   return cluster.apply({ kind: "forgetNode", at: cluster.now, node: nodeId(name) });
 }
 

@@ -92,28 +92,31 @@ describe("registerNode", () => {
 describe("expireNode", () => {
   it("loses the node's part, and ends the whole gang for another attempt that costs no retry", () => {
     const cluster = runningOnTwo();
-    cluster.expire("dev1", "no renewal for 6.5 s");
+    cluster.lose("dev1", "no renewal for 6.5 s");
     expect(cluster.node("dev1").state).toMatchObject({ kind: "lost", reason: "no renewal for 6.5 s" });
     expect(cluster.job(1).state).toMatchObject({
       kind: "terminating",
       outcome: {
         kind: "retry",
         cause: { kind: "interruption", inARow: 1 },
-        reason: "node dev1 was lost: no renewal for 6.5 s",
+        reason: "node dev1 was lost: no renewal for 6.5 s, and it did not return within 1 s more",
       },
     });
   });
 
   it("keeps every GPU of the gang until the last part is stopped", () => {
     const cluster = runningOnTwo();
-    cluster.expire("dev1");
+    cluster.lose("dev1");
     expect(cluster.state.allocationsOf(nodeId("dev1"))).toHaveLength(1);
     cluster.stop(cluster.job(1).id, "dev2");
     expect(cluster.state.allocationsOf(nodeId("dev1"))).toHaveLength(0);
     expect(cluster.job(1)).toMatchObject({
       attempts: 1,
       failures: 0,
-      state: { kind: "queued", because: "node dev1 was lost: no renewal for 6.5 s" },
+      state: {
+        kind: "queued",
+        because: "node dev1 was lost: no renewal for 6.5 s, and it did not return within 1 s more",
+      },
       history: [{ number: 1, nodes: ["dev1", "dev2"] }],
     });
   });
@@ -121,10 +124,10 @@ describe("expireNode", () => {
   it("keeps the outcome of a job that was already ending", () => {
     const cluster = runningOnTwo();
     const job = cluster.job(1).id;
-    cluster.exit(job, "dev1");
-    cluster.expire("dev2");
+    cluster.cancel(job);
+    cluster.lose("dev2");
     cluster.stop(job, "dev1");
-    expect(cluster.job(1).state.kind).toBe("succeeded");
+    expect(cluster.job(1).state.kind).toBe("cancelled");
   });
 
   it("does not change a part that had stopped before", () => {
@@ -138,13 +141,13 @@ describe("expireNode", () => {
 
   it("fails a job with that rule once all of it is proven gone", () => {
     const cluster = runningOnTwo({ onNodeLost: "fail", maxRetries: 5 });
-    cluster.expire("dev1", "silent");
+    cluster.lose("dev1", "silent");
     expect(cluster.job(1).state.kind).toBe("terminating");
     cluster.stop(cluster.job(1).id, "dev2");
     expect(cluster.job(1).state).toMatchObject({
       kind: "failed",
       exitCode: 125,
-      reason: "node dev1 was lost: silent",
+      reason: "node dev1 was lost: silent, and it did not return within 1 s more",
     });
   });
 

@@ -1,5 +1,4 @@
 import { beforeEach, expect, it } from "vitest";
-import { FORMAT } from "../../model/format.ts";
 import { jobId, type JobId } from "../../model/ids.ts";
 import type { ResolvedImage } from "../../model/job/resolved-image.ts";
 import { TestCluster, testSpec } from "../testing/cluster.fixture.ts";
@@ -11,7 +10,7 @@ const fresh = { name: "train", id: "id-2", digest: "sha256:2", createdAt: 2 };
 let cluster: TestCluster;
 beforeEach(() => {
   cluster = new TestCluster();
-  for (const node of ["n0", "n1"]) cluster.register(node, { format: FORMAT });
+  for (const node of ["n0", "n1"]) cluster.register(node);
 });
 
 function prepare(job: JobId, ...images: ResolvedImage[]) {

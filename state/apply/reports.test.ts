@@ -88,7 +88,7 @@ describe("fencing", () => {
   it("ignores reports of a lost part, and of an attempt that is over", () => {
     const { cluster, job } = running(mpi);
     const late = cluster.report(job, "dev2", { kind: "stopped", exits: [] });
-    cluster.expire("dev2");
+    cluster.lose("dev2");
     expect(cluster.apply(late)).toMatchObject({ reason: "the part of job 1 on node dev2 was lost" });
     cluster.stop(job, "dev1");
     expect(cluster.apply(late)).toMatchObject({ reason: "job 1 is queued, it has no active attempt" });

@@ -1,5 +1,4 @@
 import { expect, it } from "vitest";
-import { FORMAT } from "../../model/format.ts";
 import { jobId } from "../../model/ids.ts";
 import { neededInputs } from "../files/results.ts";
 import { TestCluster, testSpec } from "../testing/cluster.fixture.ts";
@@ -7,7 +6,7 @@ import { TestCluster, testSpec } from "../testing/cluster.fixture.ts";
 /** A job, and a sweep of two trials that take its files one after the other. */
 function prepareThenSweep() {
   const cluster = new TestCluster();
-  cluster.register("n1", { format: FORMAT });
+  cluster.register("n1");
   const prepare = cluster.submit({ maxRetries: 0 });
   const inputsFrom = [prepare];
   const asked = { name: "search", file: "", trials: 2, atOnce: 1, inputsFrom };

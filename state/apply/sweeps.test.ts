@@ -47,27 +47,20 @@ describe("a sweep", () => {
     expect(submit(cluster, sweep, 3)).toMatchObject({ kind: "refused" });
   });
 
-  it.each([
-    [4, "a"],
-    [3, "b"],
-  ])(
-    "in format %d gives a later trial version %s of a data set that has changed from a to b",
-    (format, id) => {
-      const { cluster, sweep } = clusterWith(2, 2);
-      cluster.register("dev1", { format });
-      const [at, data] = [cluster.now, [{ name: "set" }]];
-      for (const [index, version] of ["a", "b"].entries()) {
-        const content = { id: version, bytes: 1, files: 1, nodes: ["dev1"] };
-        cluster.must({ kind: "setDataSet", at, requestId: version, name: "set", content, by: "ann" });
-        cluster.must({
-          kind: "submitTrial",
-          at,
-          spec: testSpec({ data, trial: { sweep, index, parameters: {} } }),
-        });
-      }
-      expect(cluster.state.trialsOf(sweep).get(1)?.spec.data).toMatchObject([{ content: { id } }]);
-    },
-  );
+  it("gives a later trial the same version of a data set that has changed", () => {
+    const { cluster, sweep } = clusterWith(2, 2);
+    const [at, data] = [cluster.now, [{ name: "set" }]];
+    for (const [index, version] of ["a", "b"].entries()) {
+      const content = { id: version, bytes: 1, files: 1, nodes: ["dev1"] };
+      cluster.must({ kind: "setDataSet", at, requestId: version, name: "set", content, by: "ann" });
+      cluster.must({
+        kind: "submitTrial",
+        at,
+        spec: testSpec({ data, trial: { sweep, index, parameters: {} } }),
+      });
+    }
+    expect(cluster.state.trialsOf(sweep).get(1)?.spec.data).toMatchObject([{ content: { id: "a" } }]);
+  });
 
   it("is stopped with all its trials, and can repeat those that did not succeed", () => {
     const { cluster, sweep } = clusterWith(4, 4);

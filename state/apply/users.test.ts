@@ -47,6 +47,8 @@ it("users keep their number and role until they are removed, and never get an ea
   expect(cluster.state.mesh?.people?.[0]).toEqual({
     name: "ada",
     number: 3,
+    uid: 2_031_000_002,
+    isNameReused: true,
     role: "contributor",
     at: expect.any(Number),
     by: "ann",

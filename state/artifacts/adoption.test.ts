@@ -11,7 +11,7 @@ import { CatalogueLookup } from "./lookup.ts";
 
 it("adopts a checkpoint only after a restore, and only until its job runs again", () => {
   const cluster = new TestCluster();
-  cluster.register("a", { format: 4 });
+  cluster.register("a");
   const job = cluster.submit({ checkpoint: { path: "out", savedBy: "firstNode" } });
   const label = { job, step: { name: "1", at: cluster.now, attempt: 1, parts: [] } };
   expect(isAdoptable(cluster.state, label)).toBe(false);
@@ -28,7 +28,7 @@ const DIGEST = "a".repeat(64);
 /** The state knows the end of attempt 1, and the node has a checkpoint of attempt 2. */
 function forgotten(end: "succeeded" | "failed" | "cancelled", by: "restore" | "recovery" = "restore") {
   const cluster = new TestCluster();
-  for (const name of ["head", "a"]) cluster.register(name, { format: 8 });
+  for (const name of ["head", "a"]) cluster.register(name);
   const job = cluster.submit({ checkpoint });
   cluster.run(job, "a");
   if (end === "cancelled")

@@ -54,7 +54,7 @@ it("migrates the holders of equal contents, so that they outlast the owner that 
     });
   put("x", "a", "b");
   put("y", "c", "d");
-  for (const name of "abcd") cluster.register(name, { format: 5 });
+  for (const name of "abcd") cluster.register(name);
   put("y");
   expect(
     [...catalogue(cluster.state, cluster.now).values()].map((one) => holdersOf(cluster.state, one)),

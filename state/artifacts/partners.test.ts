@@ -7,8 +7,7 @@ import { choosePartners } from "./partners.ts";
 function gangOf(size: number, spot: boolean, others: readonly string[]) {
   const cluster = new TestCluster();
   const gang = Array.from({ length: size }, (_, index) => `g${index}`);
-  for (const name of [...others, ...gang])
-    cluster.register(name, { format: 5, spot: spot && gang.includes(name) });
+  for (const name of [...others, ...gang]) cluster.register(name, { spot: spot && gang.includes(name) });
   const job = cluster.submit({ nodeCount: size, checkpoint: { path: "out", savedBy: "everyNode" } });
   cluster.run(job, ...gang);
   const partners = (): string =>
@@ -44,7 +43,7 @@ it("sends only from the doomed nodes under a notice, each to another survivor", 
     cluster.must({
       kind: "registerNode",
       at: cluster.now,
-      facts: { ...testFacts(name, { format: 5, spot: true }), faults: [fault] },
+      facts: { ...testFacts(name, { spot: true }), faults: [fault] },
     });
   cluster.cancel(job);
   expect(partners()).toBe("a g2 - -");
@@ -59,7 +58,7 @@ it.each([
   "sends a last save straight to the next node from %s",
   (_, isSpot, isNextSpot, hasCheckpoint, expected) => {
     const { cluster, job } = gangOf(1, isSpot, ["a"]);
-    cluster.register("next", { format: 5, spot: isNextSpot });
+    cluster.register("next", { spot: isNextSpot });
     // So that it is never the best candidate by itself.
     cluster.drain(["next"]);
     cluster.cancel(job);

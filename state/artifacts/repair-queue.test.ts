@@ -8,7 +8,7 @@ const BYTES = 1e9;
 /** A job is queued again, and its checkpoint has one copy. */
 function queuedWithOneCopy(measured: Pick<CheckpointRecord, "copy"> = {}) {
   const cluster = new TestCluster();
-  for (const name of ["dev1", "dev2", "dev3"]) cluster.register(name, { format: 7 });
+  for (const name of ["dev1", "dev2", "dev3"]) cluster.register(name);
   const job = cluster.submit({
     maxRetries: 1,
     checkpoint: { path: "out", savedBy: "everyNode", automatic: true },
@@ -78,7 +78,7 @@ it("and not at all if its only holder is under a notice", () => {
   cluster.must({
     kind: "registerNode",
     at: cluster.now,
-    facts: { ...testFacts("dev1", { format: 7 }), faults: [fault] },
+    facts: { ...testFacts("dev1"), faults: [fault] },
   });
   cluster.place(job, "dev2");
   const copy = takeCheckpoint() ?? expect.unreachable();

@@ -9,7 +9,7 @@ import { neededInputs } from "./results.ts";
 let cluster: TestCluster;
 beforeEach(() => {
   cluster = new TestCluster();
-  for (const name of ["n1", "n2", "n3"]) cluster.register(name, { format: 3 });
+  for (const name of ["n1", "n2", "n3"]) cluster.register(name);
 });
 
 function succeed(job: JobId, node: string): JobId {

@@ -1,17 +1,16 @@
 import { expect, it } from "vitest";
-import { FORMAT } from "../../model/format.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
 
 /** The rank on dev1 has crashed, and dev2 has not reported since. */
 function crashedGang() {
   const cluster = new TestCluster();
-  for (const name of ["dev1", "dev2"]) cluster.register(name, { format: FORMAT });
+  for (const name of ["dev1", "dev2"]) cluster.register(name);
   const job = cluster.submit({ nodeCount: 2, maxRetries: 0 });
   cluster.place(job, "dev1", "dev2");
   cluster.prepare(job);
   cluster.start(job);
   cluster.exit(job, "dev1", 1);
-  const reboot = (name: string) => cluster.register(name, { format: FORMAT, bootId: "next" });
+  const reboot = (name: string) => cluster.register(name, { bootId: "next" });
   return { cluster, job, reboot };
 }
 

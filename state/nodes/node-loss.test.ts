@@ -1,8 +1,9 @@
 import { describe, expect, it } from "vitest";
+import { FORMAT } from "../../model/format.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
 
 describe("after a rank on one node has crashed", () => {
-  function crashed(format = 3) {
+  function crashed(format = FORMAT) {
     const cluster = new TestCluster();
     for (const name of ["a", "b", "c"]) cluster.register(name, { format });
     const script = { interpreter: "python3", path: "train.py", arguments: "" };

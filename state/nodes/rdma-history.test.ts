@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { FORMAT } from "../../model/format.ts";
 import { conditionOf } from "../../model/node/node-condition.ts";
 import { isReady } from "../../model/node/node.ts";
 import type { RdmaPort } from "../../model/node/rdma.ts";
@@ -13,7 +14,7 @@ const port = (name: string, other: Partial<RdmaPort> = {}): RdmaPort => ({
 });
 const ALL = [port("a:1"), port("b:1"), port("eth:1", { kind: "RoCE" })];
 
-function nodeWithPorts(format = 3) {
+function nodeWithPorts(format = FORMAT) {
   const cluster = new TestCluster();
   cluster.register("a", { format });
   const first = cluster.node("a").facts!;

@@ -27,7 +27,7 @@ it.each([
 it("an outage before the sync repeats no work", () => {
   const { cluster, job } = finishing(6);
   cluster.expire("dev1");
-  cluster.register("dev1", { format: 6 });
+  cluster.register("dev1");
   cluster.stop(job);
   expect(cluster.job(job)).toMatchObject({ attempts: 1, state: { kind: "succeeded" } });
 });

@@ -2,13 +2,13 @@ import type { JobId } from "../../model/ids.ts";
 import type { JobSpec } from "../../model/job/job.ts";
 import { TestCluster } from "./cluster.fixture.ts";
 
-/** A job with automatic checkpoints in `out` that runs on dev1, in a mesh of format 3 that also has dev2. */
+/** A job with automatic checkpoints in `out` that runs on dev1, in a mesh that also has dev2. */
 export function runningJob(spec: Partial<JobSpec> = {}): {
   readonly cluster: TestCluster;
   readonly job: JobId;
 } {
   const cluster = new TestCluster();
-  for (const name of ["dev1", "dev2"]) cluster.register(name, { format: 3 });
+  for (const name of ["dev1", "dev2"]) cluster.register(name);
   const job = cluster.submit({ checkpoint: { path: "out", savedBy: "everyNode", automatic: true }, ...spec });
   cluster.run(job, "dev1");
   return { cluster, job };

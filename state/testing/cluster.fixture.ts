@@ -1,6 +1,7 @@
 import { choiceOf } from "../../model/job/alternatives.ts";
 import type { ApplyResult, Command, PlaceGang, PlannedPart } from "../../model/command.ts";
 import type { PartReport } from "../../model/job/part-report.ts";
+import { FORMAT } from "../../model/format.ts";
 import { gpuPartOf } from "../../model/job/gpu-part.ts";
 import { DEFAULT_POOL, jobId, nodeId, poolId, type JobId, type NodeId } from "../../model/ids.ts";
 import { indexSet } from "../../model/index-set.ts";
@@ -49,7 +50,7 @@ export interface TestMachine {
   readonly links?: LinkStrengths;
   /** Profiles of the MIG devices into which the last GPU is split. */
   readonly mig?: readonly string[];
-  /** The newest format that its daemon understands. */
+  /** The newest format that its daemon understands; that of this program by default. */
   readonly format?: number;
 }
 
@@ -100,6 +101,13 @@ export class TestCluster {
   expire(name: string, reason = "no renewal for 6.5 s"): void {
     const node = nodeId(name);
     this.must({ kind: "expireNode", at: this.now, node, session: this.node(name).session, reason });
+  }
+
+  /** Expires the node, and gives up the wait for its return. */
+  lose(name: string, reason?: string): void {
+    this.expire(name, reason);
+    const { id: node, session } = this.node(name);
+    this.must({ kind: "noteWait", at: this.now, node, session, waitedMs: 86_400_000 });
   }
 
   /** @param forMs how long jobs there may still run; without it they may finish */
@@ -207,6 +215,12 @@ export class TestCluster {
   stop(job: JobId, ...names: string[]): void {
     for (const node of this.#nodesOf(job, names))
       this.must(this.report(job, node, { kind: "stopped", exits: [] }));
+  }
+
+  /** Reports that the part has stopped on all its nodes, after its program exited at SIGTERM. */
+  stopAfterSave(job: JobId): void {
+    for (const node of this.#nodesOf(job, []))
+      this.must(this.report(job, node, { kind: "stopped", exits: [], savers: "exited" }));
   }
 
   /** The report that the node would send for the active attempt. */
@@ -323,7 +337,7 @@ export function testFacts(name: string, machine: TestMachine = {}): NodeFacts {
     ...(machine.volumes === undefined ? {} : { volumes: machine.volumes }),
     bootId,
     version: "0.1.0",
-    ...(machine.format === undefined ? {} : { format: machine.format }),
+    format: machine.format ?? FORMAT,
     inventory: {
       hostname: name,
       cpus: slots,

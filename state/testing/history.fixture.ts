@@ -1,6 +1,5 @@
 import fc from "fast-check";
 import type { Command } from "../../model/command.ts";
-import { FORMAT, supports } from "../../model/format.ts";
 import { TestCluster } from "./cluster.fixture.ts";
 import { ATTEMPT_GENERATORS } from "./generators/attempts.fixture.ts";
 import { NODES, type Generators, type Picks } from "./generators/draw.fixture.ts";
@@ -10,8 +9,6 @@ import { MESH_GENERATORS } from "./generators/mesh.fixture.ts";
 import { machineOf, NODE_GENERATORS } from "./generators/nodes.fixture.ts";
 
 export interface History {
-  /** The mesh's format at the beginning. A step may upgrade it. */
-  readonly format: number;
   readonly steps: readonly HistoryStep[];
 }
 
@@ -31,7 +28,6 @@ const GENERATORS: Generators = {
 
 export const COMMAND_KINDS = Object.keys(GENERATORS) as readonly Command["kind"][];
 
-/** Random histories. Half of them begin at the newest format. */
 export function histories(stepsMax: number, leftOut: readonly Command["kind"][] = []): fc.Arbitrary<History> {
   const kinds = COMMAND_KINDS.filter((kind) => !leftOut.includes(kind)).map((kind) => ({
     weight: GENERATORS[kind].weight ?? 1,
@@ -40,24 +36,22 @@ export function histories(stepsMax: number, leftOut: readonly Command["kind"][] 
   const pick = fc.nat({ max: 999 });
   const step = fc.record({ kind: fc.oneof(...kinds), a: pick, b: pick, c: pick, d: pick });
   return fc.record({
-    format: fc.oneof(fc.constant(FORMAT), fc.integer({ min: 2, max: FORMAT - 1 })),
     steps: fc.array(step, { maxLength: stepsMax, size: "max" }),
   });
 }
 
 /** A cluster of four small nodes. The last one is in a pool of its own. */
-export function bringUp(format: number): TestCluster {
+export function bringUp(): TestCluster {
   const cluster = new TestCluster();
-  for (const name of NODES) cluster.register(name, machineOf(name, 0, format));
+  for (const name of NODES) cluster.register(name, machineOf(name, 0));
   return cluster;
 }
 
-/** The commands of the steps that the mesh's format allows. Apply each before you take the next. */
+/** The commands of the steps. Apply each before you take the next. */
 export function* drawCommands(cluster: TestCluster, steps: readonly HistoryStep[]): Generator<Command> {
   for (const { kind, ...picks } of steps) {
-    const { needs, make } = GENERATORS[kind];
+    const { make } = GENERATORS[kind];
     const { state, now: at } = cluster;
-    if (needs !== undefined && !supports(state, needs)) continue;
     const requestId = `${kind}-${state.version}`;
     const fields = make({ ...picks, cluster, state, at, requestId, by: "bob", wrong: picks.c % 10 === 9 });
     yield { kind, at, ...fields } as Command;

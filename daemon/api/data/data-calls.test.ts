@@ -6,20 +6,19 @@ import {
   contextOf,
   JOB_FILE,
   jobRequest,
-  machine,
   NOW,
   propose,
   storeOfMesh,
+  uploadHolders,
 } from "../api.fixture.ts";
 import { submitJob } from "../jobs/submit-calls.ts";
 import { listDataSets, setDataSet } from "./data-calls.ts";
 
 /** Ann has a role for workspace a, Bob for b, and root for the whole mesh. All data sets are named `train`. */
-async function startMesh(format = 3) {
+async function startMesh() {
   const store = await storeOfMesh();
-  const context = contextOf(store);
+  const context = contextOf(store, { peers: uploadHolders });
   const next = () => ({ requestId: randomUUID(), at: NOW, by: "root" });
-  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format } });
   for (const name of ["ann", "bob"]) {
     const token = { id: name, secretHash: "hash", expiresAt: NOW + 1 };
     await propose(store, { kind: "setPerson", ...next(), name, workspace: name.charAt(0), token });
@@ -80,11 +79,4 @@ it("only a role for the whole mesh names another workspace, with or without user
   await expect(mesh.set("root", null)).rejects.toThrow("gpumesh data remove train --workspace a");
   await mesh.set("ann", null);
   expect(await mesh.list("root")).toEqual([]);
-});
-
-it("a mesh with older nodes has only shared data sets", async () => {
-  const mesh = await startMesh(2);
-  await expect(mesh.set("ann", 1, "a")).rejects.toThrow("upgrade them first");
-  await mesh.set("ann", 1);
-  expect(await mesh.read("bob")).toBe(1);
 });

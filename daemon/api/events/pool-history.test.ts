@@ -9,7 +9,7 @@ const HOUR_MS = 3_600_000;
 
 it("counts and prices the machines that were made, and names the evicted ones", () => {
   const cluster = new TestCluster();
-  cluster.register("head", { format: 3 });
+  cluster.register("head");
   const plan = testPlan({ spot: { least: 0, most: 4 }, machine: { ...testPlan().machine, pricePerHour: 2 } });
   const { pool } = plan;
   cluster.must({ kind: "createPool", at: cluster.now, requestId: "create-1", plan });
@@ -22,7 +22,7 @@ it("counts and prices the machines that were made, and names the evicted ones", 
   for (const machine of [kept, evicted])
     cluster.must({ kind: "noteMachine", at: madeAt, machine, is: "made" });
   cluster.must({ kind: "giveUpMachine", at: cluster.now, machine: refused, reason: "no capacity" });
-  cluster.register(evicted, { format: 3 });
+  cluster.register(evicted);
   cluster.must({ kind: "noteMachine", at: cluster.now, machine: evicted, is: "joined" });
   cluster.expire(evicted);
   const goneAt = madeAt + HOUR_MS;

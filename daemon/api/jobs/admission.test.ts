@@ -15,27 +15,29 @@ import {
   NOW,
   propose,
   storeOfMesh,
+  uploadHolders,
 } from "../api.fixture.ts";
 import { rerunJob, resubmitJob, resumeJob } from "./resubmit-job.ts";
 import { submitJob, submitJobs } from "./submit-calls.ts";
 
 const content = (digit: string) => ({ id: digit.repeat(64), bytes: 1, nodes: ["one"] });
 
-async function meshOfFormat(format: number, facts: Partial<NodeFacts> = {}) {
+async function startMesh(facts: Partial<NodeFacts> = {}) {
   const store = await storeOfMesh();
-  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format, ...facts } });
+  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), ...facts } });
+  const context = contextOf(store, { peers: uploadHolders });
   let requests = 0;
   const next = () => ({ requestId: `request-${++requests}`, at: NOW, by: "ann" });
   return {
     submit: (lines = "", fields: Partial<SubmitJobRequest__Output> = {}, user = "ann") =>
       submitJob(
-        contextOf(store),
+        context,
         { ...jobRequest(next().requestId, JOB_FILE + lines), ...fields },
         caller(user, store),
       ),
     submitAll: async (...files: readonly string[]) => {
       const jobs = files.map((file, nth) => jobRequest(`together-${nth}`, `{command: x, ${file}}`));
-      const { jobs: replies = [] } = await submitJobs(contextOf(store), { jobs }, caller("ann", store));
+      const { jobs: replies = [] } = await submitJobs(context, { jobs }, caller("ann", store));
       return replies.map(({ jobId: id, faults: [fault] = [] }) =>
         fault ? `${fault.path}: ${fault.found}` : id,
       );
@@ -55,7 +57,7 @@ async function meshOfFormat(format: number, facts: Partial<NodeFacts> = {}) {
       ),
     change: (id: number, user = "ann", rights: Partial<Principal> = {}) =>
       rerunJob(
-        contextOf(store),
+        context,
         {
           ...next(),
           jobId: id,
@@ -95,24 +97,10 @@ async function meshOfFormat(format: number, facts: Partial<NodeFacts> = {}) {
   };
 }
 
-it.each([
-  [2, ["inputsFrom", "checkpoint", "resumeArgs", "onTimeLimit"]],
-  [3, []],
-])("a mesh of format %d refuses the fields %j", async (format, paths) => {
-  const mesh = await meshOfFormat(format);
-  await mesh.submit();
-  const { faults } = await mesh.submit(
-    "checkpoint: out\nresumeArgs: last\nonTimeLimit: requeue\ninputsFrom: ['1']\n",
-  );
-  expect(faults?.map(({ path }) => path)).toEqual(paths);
-});
-
 it("takes the submitter's commit and environment where they apply, and refuses no job for them", async () => {
   const git = { commit: "a".repeat(40), dirty: true };
   const facts = { git, pythonEnvironment: { kind: "conda", prefix: "/opt/env" } };
-  const [old, mesh] = [await meshOfFormat(2), await meshOfFormat(3)];
-  expect(await old.submit("", facts)).toEqual({ jobId: 1, faults: [] });
-  expect(old.spec(1)).not.toHaveProperty("pythonEnvironment");
+  const mesh = await startMesh();
   await mesh.submit("", facts);
   expect(mesh.spec(1)).toMatchObject(facts);
   await mesh.submit("setup: make\n", facts);
@@ -127,7 +115,7 @@ const uploaded = (path = "/opt/env") => ({
 });
 
 it("keeps an uploaded environment for reruns by its owner, until the job's retention ends", async () => {
-  const mesh = await meshOfFormat(3);
+  const mesh = await startMesh();
   await mesh.submit("", uploaded());
   await mesh.cancel(1);
   expect([RETENTION_MS - 1, RETENTION_MS].map((ms) => mesh.keeps(content("e").id, ms))).toEqual([
@@ -144,14 +132,15 @@ it.each([
   [{ canMount: false }, "its daemon is not root"],
   [{ architecture: "arm64" }, "has arm64 CPUs, but the environment was built for x64"],
 ])("refuses an uploaded environment for a node with %j", async (facts, why) => {
-  const { faults } = await (await meshOfFormat(3, facts)).submit("", uploaded());
+  const mesh = await startMesh(facts);
+  await mesh.addContributor("ann", "vision");
+  const { faults } = await mesh.submit("", uploaded());
   expect(faults?.[0]?.found).toContain(why);
   expect(faults?.[0]?.allowed).toContain("--setup");
 });
 
 it("never leaves out an uploaded environment that it cannot use", async () => {
-  const [old, mesh] = [await meshOfFormat(2), await meshOfFormat(3)];
-  await expect(old.submit("", uploaded())).rejects.toThrow("upload an environment");
+  const mesh = await startMesh();
   await expect(mesh.submit("setup: make\n", uploaded())).rejects.toThrow(
     "cannot be used with a container or setup",
   );
@@ -160,7 +149,7 @@ it("never leaves out an uploaded environment that it cannot use", async () => {
 });
 
 it("refuses inputs from a job that has no files to give, or that the user may not read", async () => {
-  const mesh = await meshOfFormat(3);
+  const mesh = await startMesh();
   await mesh.submit("workingDirectory: /home/ann\n");
   await mesh.submit();
   await mesh.cancel(2);
@@ -179,7 +168,7 @@ it("refuses inputs from a job that has no files to give, or that the user may no
 });
 
 it("takes inputs only from a sweep that has a metric", async () => {
-  const mesh = await meshOfFormat(3);
+  const mesh = await startMesh();
   await mesh.sweep({});
   await mesh.sweep({ metric: { name: "loss", goal: "minimize" } });
   expect((await mesh.submit("inputsFrom: [1]\n")).faults?.[0]?.found).toContain("has no metric");
@@ -187,7 +176,7 @@ it("takes inputs only from a sweep that has a metric", async () => {
 });
 
 it("queues a pipeline once, with its sources first and its inputs in the order of the file", async () => {
-  const mesh = await meshOfFormat(3);
+  const mesh = await startMesh();
   await mesh.submit();
   const files = ["inputsFrom: [a, 1, b], after: [a]", "name: b, after: ['after:a']", "name: a, array: 0-1"];
   expect(await mesh.submitAll(...files)).toEqual([6, 5, 2]);
@@ -207,19 +196,13 @@ it.each([
   ["nodeCount", "after: [a]", "name: a, nodeCount: 0"],
   ["nodeCount", "name: a", "after: [a], nodeCount: 9"],
 ])("queues no job of a pipeline with the fault %s", async (fault, ...files) => {
-  const mesh = await meshOfFormat(3);
+  const mesh = await startMesh();
   expect(await mesh.submitAll(...files)).toEqual([0, expect.stringContaining(fault)]);
   expect(mesh.spec(1)).toBeUndefined();
 });
 
-it("refuses a pipeline while older voters would drop its dependencies", async () => {
-  const mesh = await meshOfFormat(2);
-  await expect(mesh.submitAll("name: a", "after: [a]")).rejects.toThrow("upgrade them first");
-  expect(mesh.spec(1)).toBeUndefined();
-});
-
 it("a rerun has the rights of the user who asks for it", async () => {
-  const mesh = await meshOfFormat(3);
+  const mesh = await startMesh();
   await mesh.addContributor("bob", "vision");
   for (const lines of ["", "workspace: vision\nrunAs: ann\n", "workspace: vision\n"])
     await mesh.submit(lines);
@@ -230,7 +213,7 @@ it("a rerun has the rights of the user who asks for it", async () => {
 });
 
 it("a rerun waits for its inputs, and for another job only while that dependency is undecided", async () => {
-  const mesh = await meshOfFormat(3);
+  const mesh = await startMesh();
   for (const lines of ["", "", "after: ['1']\ninputsFrom: ['2']\n"]) await mesh.submit(lines);
   await mesh.rerun(3);
   expect(mesh.spec(4)?.after?.map(({ job }) => job)).toEqual([1, 2]);
@@ -240,7 +223,7 @@ it("a rerun waits for its inputs, and for another job only while that dependency
 });
 
 it("a rerun has the same code and version of its data, until they expire", async () => {
-  const mesh = await meshOfFormat(3);
+  const mesh = await startMesh();
   await mesh.putData("a");
   await mesh.submit("data: [{name: mnist}]\n", { code: content("c") });
   const original = mesh.spec(1);
@@ -255,17 +238,16 @@ it("a rerun has the same code and version of its data, until they expire", async
 });
 
 it.each([
-  ["upgrade them first", 2, "", ""],
-  ["submitted without --checkpoint", 3, "", ""],
-  ["--resume-args: give", 3, "checkpoint: out\n", "a\0b"],
-])("refuses to resume: %s", async (why, format, lines, resumeArgs) => {
-  const mesh = await meshOfFormat(format);
+  ["submitted without --checkpoint", "", ""],
+  ["--resume-args: give", "checkpoint: out\n", "a\0b"],
+])("refuses to resume: %s", async (why, lines, resumeArgs) => {
+  const mesh = await startMesh();
   await mesh.submit(lines);
   await expect(mesh.resume(1, resumeArgs)).rejects.toThrow(why);
 });
 
 it("a deadline binds a resumed job only until it has passed", async () => {
-  const mesh = await meshOfFormat(3);
+  const mesh = await startMesh();
   await mesh.submit(`checkpoint: out\ntime: 1m\ndeadline: ${new Date(NOW + 90_000).toISOString()}\n`);
   await mesh.cancel(1);
   expect(await mesh.resume(1, "", 60_000)).toMatchObject({ faults: [{ path: "deadline" }] });
@@ -273,7 +255,7 @@ it("a deadline binds a resumed job only until it has passed", async () => {
 });
 
 it("a rerun of a colleague's job has the account of the user who asks, and none of the colleague's uploads", async () => {
-  const mesh = await meshOfFormat(3);
+  const mesh = await startMesh();
   for (const name of ["ann", "amy"]) await mesh.addContributor(name, "vision");
   await mesh.submit();
   await mesh.submit("", { code: content("1") });
@@ -285,7 +267,7 @@ it("a rerun of a colleague's job has the account of the user who asks, and none 
 });
 
 it("a rerun with one changed variable has the same code, data and other variables", async () => {
-  const mesh = await meshOfFormat(3);
+  const mesh = await startMesh();
   await mesh.putData("a");
   await mesh.submit("data: [{name: mnist}]\nenvironmentVariables: {RATE: 1, SEED: 7}\n", {
     code: content("c"),
@@ -300,7 +282,7 @@ it("a rerun with one changed variable has the same code, data and other variable
 });
 
 it("a changed rerun reads nothing that a submit of its user could not", async () => {
-  const mesh = await meshOfFormat(3);
+  const mesh = await startMesh();
   for (const name of ["ann", "amy"]) await mesh.addContributor(name, "vision");
   await mesh.putData("a");
   await mesh.submit("secrets: {KEY: value}\n");
@@ -320,7 +302,7 @@ it("a changed rerun reads nothing that a submit of its user could not", async ()
 });
 
 it("new resume arguments count as a change", async () => {
-  const mesh = await meshOfFormat(3);
+  const mesh = await startMesh();
   await mesh.submit("checkpoint: out\nresumeArgs: last\nsecrets: {KEY: value}\n");
   await mesh.cancel(1);
   const reduced = { role: "contributor", isReduced: true } as const;

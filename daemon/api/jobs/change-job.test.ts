@@ -15,9 +15,8 @@ import {
 import { changeJob } from "./change-job.ts";
 import { submitJob } from "./submit-calls.ts";
 
-async function queuedJob(format = 3) {
+async function queuedJob() {
   const store = await storeOfMesh();
-  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format } });
   const context = contextOf(store);
   await submitJob(context, jobRequest("request-1", `${JOB_FILE}time: 1h\n`), caller("ann"));
   return {
@@ -50,14 +49,9 @@ it.each([
   expect(spec()).toBe(before);
 });
 
-it("is refused while a node is of an older version", async () => {
-  const { update } = await queuedJob(2);
-  await expect(update({ time: "2h" })).rejects.toThrow("upgrade them first");
-});
-
 it("lets only a job's submitter change its variables, and only to valid ones", async () => {
   const store = await storeOfMesh();
-  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format: 9 } });
+  await propose(store, { kind: "registerNode", at: NOW, facts: machine("one") });
   const context = contextOf(store);
   await submitJob(context, jobRequest("request-1", JOB_FILE), caller("ann"));
   const set = (name: string, by: string) => {
@@ -72,7 +66,7 @@ it("lets only a job's submitter change its variables, and only to valid ones", a
 
 async function jobWithSecret(array = "") {
   const store = await storeOfMesh();
-  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format: 9 } });
+  await propose(store, { kind: "registerNode", at: NOW, facts: machine("one") });
   const context = contextOf(store);
   const request = jobRequest("request-1", `${JOB_FILE}secrets: {KEY: {secret: mine}}\n`);
   await submitJob(context, { ...request, array, secrets: { mine: "hunter2" } }, caller("ann"));

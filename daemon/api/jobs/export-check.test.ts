@@ -1,5 +1,4 @@
 import { expect, it } from "vitest";
-import { FORMAT } from "../../../model/format.ts";
 import { EXPORT_KIND } from "../../../model/job/export.ts";
 import { caller, contextOf, jobRequest, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
 import type { ApiContext } from "../api-context.ts";
@@ -8,7 +7,7 @@ import { submitJob } from "./submit-calls.ts";
 /** The mesh's only node does not answer. */
 async function submit(properties: string) {
   const store = await storeOfMesh();
-  const facts = { ...machine("one"), format: FORMAT, volumes: [{ kind: EXPORT_KIND }] };
+  const facts = { ...machine("one"), volumes: [{ kind: EXPORT_KIND }] };
   await propose(store, { kind: "registerNode", at: NOW, facts });
   const peers = { connection: () => undefined } as unknown as ApiContext["peers"];
   const request = jobRequest("request-job", `{command: ls, checkpoint: out, ${properties}}`);

@@ -10,7 +10,6 @@ import {
   contextOf,
   JOB_FILE,
   jobRequest,
-  machine,
   NOW,
   propose,
   storeOfMesh,
@@ -63,7 +62,7 @@ describe("get and cancel", () => {
 
   it("say that a job has succeeded while it replicates its last checkpoint", async () => {
     const cluster = new TestCluster();
-    cluster.register("n1", { format: 7 });
+    cluster.register("n1");
     const job = cluster.submit();
     cluster.run(job, "n1");
     cluster.exit(job, "n1");
@@ -78,12 +77,9 @@ describe("get and cancel", () => {
     expect(await cancel(true)).toEqual({ tooLate });
   });
 
-  it("end a job at once only if all nodes understand that order", async () => {
+  it("end a job at once", async () => {
     await submit("request-1");
     const cancel = { jobId: 1, requestId: "cancel-1", now: true };
-    await expect(cancelJob(contextOf(store), cancel, caller("bob"))).rejects.toThrow("leave out --now");
-    expect(await getJob(contextOf(store), { jobId: 1 })).toMatchObject({ state: "queued" });
-    await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format: 2 } });
     await cancelJob(contextOf(store), cancel, caller("bob"));
     expect(await getJob(contextOf(store), { jobId: 1 })).toMatchObject({ state: "cancelled" });
   });

@@ -1,11 +1,12 @@
 import { expect, it } from "vitest";
+import { FORMAT } from "../../../model/format.ts";
 import { TestCluster, testExit } from "../../../state/testing/cluster.fixture.ts";
 import { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import { contextOf } from "../api.fixture.ts";
 import { serveOwnJob } from "./own-job.ts";
 
 /** A job of alice that runs on n1. */
-async function running({ format = 3, isMoved = false } = {}) {
+async function running({ format = FORMAT, isMoved = false } = {}) {
   const cluster = new TestCluster();
   cluster.register("n1", { format });
   const job = cluster.submit();

@@ -1,5 +1,4 @@
 import { expect, it } from "vitest";
-import { FORMAT } from "../../../model/format.ts";
 import { jobId } from "../../../model/ids.ts";
 import type { State } from "../../../state/state.ts";
 import { seal, unseal } from "../../security/sealing.ts";
@@ -41,7 +40,7 @@ it("shows a job of which 0.4.0 has stored only the summary, but neither reruns n
   const state = store.view() as State;
   // The next command takes it to the disk.
   for (const summary of state.jobs.values()) state.restoreJob(summary);
-  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format: FORMAT } });
+  await propose(store, { kind: "registerNode", at: NOW, facts: machine("one") });
 
   const again = { requestId: "request-2", jobId: 1 };
   expect(await getJob(context, again)).toMatchObject({ state: "cancelled" });
@@ -69,7 +68,7 @@ it("repeats an array, or one of its tasks, as a new array", async () => {
 
 it("repeats tasks with the variables that they had, and refuses if those differ", async () => {
   const store = await storeOfMesh();
-  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format: FORMAT } });
+  await propose(store, { kind: "registerNode", at: NOW, facts: machine("one") });
   const [context, ann] = [contextOf(store), caller("ann")];
   await submitJob(context, { ...jobRequest("request-1", JOB_FILE), array: "0-2" }, ann);
   const rate = (value: string) => [{ name: "RATE", value, literal: false }];
@@ -108,7 +107,7 @@ it.each([
   ["another", /different values of KEY; rerun each alone: gpumesh job rerun 1_0$/],
 ])("compares the secrets of failed tasks by their values: hunter2 and %s", async (second, outcome) => {
   const store = await storeOfMesh();
-  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format: FORMAT } });
+  await propose(store, { kind: "registerNode", at: NOW, facts: machine("one") });
   const [context, ann] = [contextOf(store), caller("ann")];
   const request = jobRequest("request-1", `${JOB_FILE}secrets: {KEY: {secret: mine}}\n`);
   await submitJob(context, { ...request, array: "0-1", secrets: { mine: "hunter2" } }, ann);

@@ -15,7 +15,7 @@ import { submitJob } from "./submit-calls.ts";
 
 it("a rerun warns of a coming reservation as its submit did", async () => {
   const store = await storeOfMesh();
-  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format: 8 } });
+  await propose(store, { kind: "registerNode", at: NOW, facts: machine("one") });
   const context = contextOf(store);
   const reservation = {
     nodes: ["one"],

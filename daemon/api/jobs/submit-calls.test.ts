@@ -197,7 +197,7 @@ describe("a job's secrets", () => {
   });
 
   it("may be the password of a volume", async () => {
-    await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format: 2 } });
+    await propose(store, { kind: "registerNode", at: NOW, facts: machine("one") });
     const volumes = "secrets: {SMB: hunter6}\nvolumes: {team: {url: 'smb://ann@s/t', secret: SMB}}\n";
     const { faults } = await submitJob(
       contextOf(store),

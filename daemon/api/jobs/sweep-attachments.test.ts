@@ -1,5 +1,4 @@
 import { expect, it } from "vitest";
-import { FORMAT } from "../../../model/format.ts";
 import { RETENTION_MS } from "../../../model/job/retention.ts";
 import { keepsContent } from "../../../state/artifacts/plan.fixture.ts";
 import { ownerOfJob, unsealInMesh } from "../../security/sealing.ts";
@@ -10,9 +9,8 @@ const code = { id: "1".repeat(64), bytes: 1, nodes: ["one"] };
 const sweepFile =
   "{name: s, parameters: {X: {values: [1]}}, job: {customToolkitSettings: {commandLine: ls}}}";
 
-async function storeWithSweep(format: number, file = sweepFile) {
+async function storeWithSweep(file = sweepFile) {
   const store = await storeOfMesh();
-  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format } });
   await createSweep(
     contextOf(store),
     { requestId: "request-1", secrets: {}, sweepFile: file, code },
@@ -21,18 +19,13 @@ async function storeWithSweep(format: number, file = sweepFile) {
   return store;
 }
 
-it("refuses code while an older leader would submit trials without it", async () => {
-  await expect(storeWithSweep(2)).rejects.toThrow("cannot upload a folder with a sweep");
-});
-
-it("refuses the names of run's options while an older leader could not read them", async () => {
+it("takes the names of run's options", async () => {
   const file = sweepFile.replace("job: {", "job: {retries: 1, ");
-  await expect(storeWithSweep(8, file)).rejects.toThrow("env, retries");
-  expect((await storeWithSweep(9, file)).view().sweeps.size).toBe(1);
+  expect((await storeWithSweep(file)).view().sweeps.size).toBe(1);
 });
 
 it("keeps the code while trials are left, and continues no sweep without it", async () => {
-  const store = await storeWithSweep(3);
+  const store = await storeWithSweep();
   const isKept = (): boolean => keepsContent(store.view(), "one", code.id, NOW + 2 * RETENTION_MS);
   expect(isKept()).toBe(true);
   await stopSweep(contextOf(store), { requestId: "request-2", sweepId: 1 }, caller("ann"));
@@ -44,7 +37,7 @@ it("keeps the code while trials are left, and continues no sweep without it", as
 
 it("gives each of two users who create a sweep from one file their own secret", async () => {
   const store = await storeOfMesh({ certificatePem: "", privateKeyPem: "the key" });
-  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format: FORMAT } });
+  await propose(store, { kind: "registerNode", at: NOW, facts: machine("one") });
   const request = {
     requestId: "request-1",
     sweepFile: sweepFile.replace("job: {", "job: {secrets: {KEY}, "),

@@ -38,13 +38,6 @@ describe("a sweep", () => {
     expect(store.view().sweeps.size).toBe(0);
   });
 
-  it.each(["nodes: 1", "alternatives: [{gpus: 0}]", "constraints: {maxWallClockTime: 8d}"])(
-    "is refused while an older leader could not read %s",
-    async (job) => {
-      await expect(create("{values: [1]}", job)).rejects.toThrow("older gpumesh");
-    },
-  );
-
   it("lets the daemon do other work while its trials are checked", async () => {
     const many = "{start: 1, end: 1000, count: 1000}";
     expect(await turnsDuring(() => create(many, "slotsPerNode: 1"))).toBeGreaterThan(100);

@@ -47,8 +47,13 @@ describe("join", () => {
   it("admits a node and certifies its daemon and its client", async () => {
     const answer = await join(contextOf(store), request, null);
     expect(answer.meshId).toBe(MESH_ID);
-    expect(identity(answer.certificate)).toEqual({ meshId: MESH_ID, role: "daemon", name: "two" });
-    expect(identity(answer.clientCertificate)).toEqual({ meshId: MESH_ID, role: "client", name: "two" });
+    expect(identity(answer.certificate)).toEqual({ meshId: MESH_ID, role: "daemon", name: "two", member: 2 });
+    expect(identity(answer.clientCertificate)).toEqual({
+      meshId: MESH_ID,
+      role: "client",
+      name: "two",
+      member: 2,
+    });
     expect([...store.view().nodes.keys()]).toEqual(["one", "two"]);
   });
 

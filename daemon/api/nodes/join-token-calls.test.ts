@@ -11,7 +11,7 @@ const request = { validMs: 0, requestId, pool: "", spot: false, uses: 0, node: "
 /** The store of a mesh whose nodes all know what tokens can say. */
 async function newMesh(): ReturnType<typeof storeOfMesh> {
   const store = await storeOfMesh();
-  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format: 2 } });
+  await propose(store, { kind: "registerNode", at: NOW, facts: machine("one") });
   return store;
 }
 
@@ -25,6 +25,7 @@ describe("a join token", () => {
       id,
       secretHash: hashSecret(secret),
       expiresAt: NOW + 3_600_000,
+      by: "alice",
     });
   });
 
@@ -77,17 +78,6 @@ describe("a join token", () => {
     await expect(createJoinToken(contextOf(store), request, caller("alice"))).rejects.toMatchObject({
       code: status.UNAVAILABLE,
     });
-  });
-
-  it("has terms only once all nodes know them", async () => {
-    const context = contextOf(await storeOfMesh());
-    const wanted = { ...request, uses: 1 };
-    await expect(createJoinToken(context, wanted, caller("alice"))).rejects.toThrow(
-      /until all nodes have this version/,
-    );
-    await expect(revokeJoinToken(context, { id: "t1" }, caller("alice"))).rejects.toThrow(
-      /cannot be revoked until/,
-    );
   });
 
   it("is listed with its terms until it is revoked, has expired or is used up", async () => {

@@ -1,16 +1,13 @@
 import { status } from "@grpc/grpc-js";
 import { expect, it } from "vitest";
-import { FORMAT } from "../../../model/format.ts";
-import { caller, contextOf, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
+import { caller, contextOf, NOW, propose, storeOfMesh } from "../api.fixture.ts";
 import { setPool } from "../pools/pool-file-calls.ts";
 import { moveNode } from "./move-node.ts";
 
-it("a move needs nodes of this version, and an owner if it opens the machine's cloud identity to jobs", async () => {
+it("a move needs an owner if it opens the machine's cloud identity to jobs", async () => {
   const store = await storeOfMesh();
   const move = (user: string) =>
     moveNode(contextOf(store), { requestId: "request-move", node: "one", pool: "open" }, caller(user, store));
-  await expect(move("ann")).rejects.toMatchObject({ code: status.FAILED_PRECONDITION });
-  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format: FORMAT } });
   await propose(store, {
     kind: "setPerson",
     at: NOW,

@@ -1,6 +1,5 @@
 import { expect, it } from "vitest";
 import { nextExportTask } from "../../../state/files/exports.ts";
-import { FORMAT } from "../../../model/format.ts";
 import { nodeId } from "../../../model/ids.ts";
 import { EXPORT_KIND } from "../../../model/job/export.ts";
 import { TestCluster } from "../../../state/testing/cluster.fixture.ts";
@@ -8,7 +7,7 @@ import { listOpenExports } from "./deletion-plan.ts";
 
 it("lists an export once its job has ended, or while it runs if its exporter would go", () => {
   const cluster = new TestCluster();
-  cluster.register("a", { format: FORMAT, volumes: [{ kind: EXPORT_KIND }] });
+  cluster.register("a", { volumes: [{ kind: EXPORT_KIND }] });
   const bucket = { path: "/export", kind: "s3", source: "models" } as const;
   const jobId = cluster.submit({ export: { bucket, everySeconds: 0, merge: false } });
   const open = (going: string) => [...listOpenExports(cluster.state, [nodeId(going)])];
@@ -23,7 +22,7 @@ it("lists an export once its job has ended, or while it runs if its exporter wou
 
 it("lists the export of a queued job until the bucket has its last checkpoint, whatever the interval", () => {
   const cluster = new TestCluster();
-  cluster.register("a", { format: FORMAT, volumes: [{ kind: EXPORT_KIND }] });
+  cluster.register("a", { volumes: [{ kind: EXPORT_KIND }] });
   const bucket = { path: "/export", kind: "s3", source: "models" } as const;
   const checkpoint = { path: "out", savedBy: "firstNode" } as const;
   const job = cluster.submit({
@@ -54,10 +53,10 @@ it("lists the export of a queued job until the bucket has its last checkpoint, w
   cluster.stop(job);
 
   expect([...listOpenExports(cluster.state, [])]).toMatchObject([{ jobId: job, stopped: false }]);
-  cluster.register("a", { format: FORMAT, volumes: [] });
+  cluster.register("a", { volumes: [] });
   const problem = expect.stringContaining("rclone");
   expect([...listOpenExports(cluster.state, [])]).toMatchObject([{ stopped: true, problem }]);
-  cluster.register("a", { format: FORMAT, volumes: [{ kind: EXPORT_KIND }] });
+  cluster.register("a", { volumes: [{ kind: EXPORT_KIND }] });
   expect(exportDue()).toBeNull();
   cluster.skip(60_000);
   expect(exportDue()).toMatchObject({ name: "2" });

@@ -4,7 +4,7 @@ import type { PlanScaling } from "../../../scheduler/explain/decision.ts";
 import { jobId, nodeId, poolId } from "../../../model/ids.ts";
 import type { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import type { ApiContext } from "../api-context.ts";
-import { caller, contextOf, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
+import { caller, contextOf, NOW, propose, storeOfMesh } from "../api.fixture.ts";
 import { planPoolBy } from "./scaling-plan-calls.ts";
 import { changePool, createPool, deletePool, presentPlan } from "./plan-calls.ts";
 import { drainNodes, resumeNodes } from "../nodes/drain-calls.ts";
@@ -22,11 +22,8 @@ beforeEach(async () => {
 const shape: PoolPlan__Output = { cpus: 4, memoryMib: 8_192, dedicatedLeast: 0, dedicatedMost: 2 };
 const create = (plan: PoolPlan__Output, requestId = "create-cloud"): Promise<unknown> =>
   createPool(context, { requestId, pool: "cloud", plan });
-const useFormat = (format: number): Promise<void> =>
-  propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format } });
 
 it("deletes no pool whose machine may vote, because that machine would stay for ever", async () => {
-  await useFormat(2);
   await create(shape);
   await propose(store, { kind: "askMachine", at: NOW, pool: poolId("cloud"), spot: false });
   const [name = ""] = store.view().cloud.machines.keys();
@@ -51,9 +48,7 @@ it("deletes no pool whose machine may vote, because that machine would stay for 
   ).rejects.toThrow(`gpumesh mesh demote ${name}`);
 });
 
-it("makes no pool before all nodes know what it is", async () => {
-  await expect(create(shape)).rejects.toThrow("until all nodes have this version");
-  await useFormat(2);
+it("makes a pool once, and changes its plan", async () => {
   await create(shape);
   await create(shape);
   await expect(create(shape, "create-again")).rejects.toThrow("pool cloud exists");
@@ -66,7 +61,6 @@ it("makes no pool before all nodes know what it is", async () => {
 });
 
 it("names what is missing or wrong in a plan", async () => {
-  await useFormat(2);
   await expect(create({ dedicatedMost: 1 })).rejects.toThrow("--cpus and --memory");
   await expect(create({ ...shape, dedicatedLeast: 3 })).rejects.toThrow(
     "--dedicated 3-2: the minimum is above",
@@ -93,7 +87,6 @@ it("names what is missing or wrong in a plan", async () => {
 });
 
 it("asks what the pool would make for a job file, and whether the job runs there at all", async () => {
-  await useFormat(2);
   await create({ ...shape, pricePerHour: 2 });
   // The first job of each request gets no machine.
   const planScaling: PlanScaling = (_view, _pool, _now, supposed) => ({
@@ -127,7 +120,6 @@ it("asks what the pool would make for a job file, and whether the job runs there
 });
 
 it("drains a pool that has no nodes yet, and says so until users resume it", async () => {
-  await useFormat(2);
   await create(shape);
   const drain = { requestId: "drain-cloud", nodes: [], reason: "budget", deadlineAfterMs: 0 };
   await drainNodes(context, { ...drain, pool: "cloud" }, caller("alice"));
@@ -144,13 +136,10 @@ it("drains a pool that has no nodes yet, and says so until users resume it", asy
   await expect(drainNodes(context, both, caller("alice"))).rejects.toThrow("give nodes or a pool, not both");
 });
 
-it("sets the order of a pool's queue once all nodes know what that is", async () => {
+it("sets the order of a pool's queue", async () => {
   const set = (poolFile: string, requestId: string): Promise<unknown> =>
     setPool(context, { requestId, pool: "default", poolFile }, caller("root"));
   const order = async (): Promise<unknown> => (await listPools(context, {}, caller("ann"))).pools?.[0]?.order;
-  await expect(set("order: need", "too-early")).rejects.toThrow("cannot choose the order of a queue");
-  expect(await order()).toBe("arrival");
-  await useFormat(2);
   await set("order: arrival", "by-arrival");
   expect(await order()).toBe("arrival");
   await set("order: need", "order-by-need");
@@ -161,11 +150,8 @@ it("sets the order of a pool's queue once all nodes know what that is", async ()
   });
 });
 
-it("keeps the options of a pool's VMs until they are emptied, from format 3 on", async () => {
+it("keeps the options of a pool's VMs until they are emptied", async () => {
   const plan = { ...shape, image: "gpu", diskGib: 256 };
-  await useFormat(2);
-  await expect(create(plan)).rejects.toThrow("upgrade them first");
-  await useFormat(3);
   await expect(create({ ...plan, securityType: "off" })).rejects.toThrow("must be Standard or TrustedLaunch");
   await create(plan);
   const update = async (requestId: string, change: PoolPlan__Output): Promise<unknown> => {
@@ -176,17 +162,13 @@ it("keeps the options of a pool's VMs until they are emptied, from format 3 on",
   expect(await update("update-two", { diskGib: 0, scaleSet: "" })).toEqual({});
 });
 
-it("refuses a power-off before format 6, after a short time, and for the local provider", async () => {
+it("refuses a power-off after a short time, and for the local provider", async () => {
   const plan = { ...shape, powerOffAfterSeconds: 600 };
-  await useFormat(5);
-  await expect(create(plan)).rejects.toThrow("upgrade them first");
-  await useFormat(6);
   await expect(create({ ...plan, powerOffAfterSeconds: 599 })).rejects.toThrow("10 minutes or more");
   await expect(create(plan)).rejects.toThrow("leave out --power-off-after");
 });
 
 it("names the cause of a failed machine also after the back-off", async () => {
-  await useFormat(2);
   await create(shape);
   const plan = store.view().cloud.plans.get(poolId("cloud")) ?? expect.unreachable();
   const failures = { rounds: 1, at: NOW, cause: "machine m failed: no driver" };

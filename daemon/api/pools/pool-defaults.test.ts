@@ -1,5 +1,4 @@
 import { expect, it } from "vitest";
-import { FORMAT } from "../../../model/format.ts";
 import { jobId } from "../../../model/ids.ts";
 import { caller, contextOf, jobRequest, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
 import { submitJob } from "../jobs/submit-calls.ts";
@@ -7,7 +6,7 @@ import { setPool } from "./pool-file-calls.ts";
 
 async function submitWith(defaults: string, job = "", others = "") {
   const store = await storeOfMesh();
-  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format: FORMAT } });
+  await propose(store, { kind: "registerNode", at: NOW, facts: machine("one") });
   const request = {
     requestId: "request-pool",
     pool: "default",

@@ -1,13 +1,11 @@
 import { status } from "@grpc/grpc-js";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
-import { FORMAT } from "../../../model/format.ts";
-import { caller, contextOf, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
+import { caller, contextOf, NOW, propose, storeOfMesh } from "../api.fixture.ts";
 import { editPoolFile, getPoolFile, setPool } from "./pool-file-calls.ts";
 
-async function poolWith(poolFile: string, format = FORMAT) {
+async function poolWith(poolFile: string) {
   const store = await storeOfMesh();
-  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format } });
   const [context, pool] = [contextOf(store), "default"];
   await setPool(context, { requestId: "request-file", pool, poolFile }, caller("ann"));
   let requests = 0;
@@ -74,12 +72,6 @@ it("an operator cannot turn on the cloud identity this way either", async () => 
   await expect(edit(["cloudIdentity=true"], "request-op", "op")).rejects.toMatchObject({
     code: status.PERMISSION_DENIED,
   });
-});
-
-it("a mesh with older voters, which could lose a change, prints its file and refuses single settings", async () => {
-  const { edit, read } = await poolWith("{limits: {idle: 1h}}", 8);
-  await expect(edit(["limits.time=1h"])).rejects.toMatchObject({ code: status.FAILED_PRECONDITION });
-  expect(await read()).toEqual({ limits: { idle: "1h" } });
 });
 
 it("a misspelt pool has no empty file", async () => {

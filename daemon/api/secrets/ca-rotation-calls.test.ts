@@ -1,5 +1,4 @@
 import { beforeEach, expect, it, vi } from "vitest";
-import { FORMAT } from "../../../model/format.ts";
 import { jobId } from "../../../model/ids.ts";
 import type { JobRecord } from "../../../model/job/job.ts";
 import { recordsOf } from "../../../state/records.ts";
@@ -29,7 +28,7 @@ let store: MemoryStore;
 let context: ApiContext;
 beforeEach(async () => {
   store = await storeOfMesh(mesh.authority);
-  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format: FORMAT } });
+  await propose(store, { kind: "registerNode", at: NOW, facts: machine("one") });
   context = contextOf(store);
 });
 
@@ -106,13 +105,6 @@ it("changes nothing while a voter is down", async () => {
   vi.spyOn(store, "memberProgress").mockReturnValue(new Map());
   await expect(begin()).rejects.toThrow("one is a voter and does not answer, so nothing was changed");
   expect(records()).toBe(before);
-});
-
-it("needs the format of this version", async () => {
-  store = await storeOfMesh(mesh.authority);
-  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format: 5 } });
-  context = contextOf(store);
-  await expect(begin()).rejects.toThrow("upgrade them first");
 });
 
 it("makes one key for a repeated request, and none before the old key is retired", async () => {

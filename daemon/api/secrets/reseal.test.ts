@@ -1,11 +1,10 @@
 import { expect, it } from "vitest";
-import { FORMAT } from "../../../model/format.ts";
 import { TestCluster } from "../../../state/testing/cluster.fixture.ts";
 import { seal, unsealInMesh } from "../../security/sealing.ts";
 
 it("leaves an ended job as it is through rotations of the key, and still opens its secret", () => {
   const cluster = new TestCluster();
-  cluster.register("dev1", { format: FORMAT });
+  cluster.register("dev1");
   const label = { owner: "request", name: "TOKEN" };
   const sealed = seal("key", label, "value");
   const job = cluster.submit({ secrets: [{ name: label.name, sealed }] });

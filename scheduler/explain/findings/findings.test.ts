@@ -12,7 +12,7 @@ const HOUR_MS = 3_600_000;
 function makeMesh(nodes: Record<string, Partial<NodeFacts>>) {
   const cluster = new TestCluster();
   for (const [name, more] of Object.entries(nodes)) {
-    cluster.register(name, { format: 4 });
+    cluster.register(name);
     cluster.must({
       kind: "registerNode",
       at: cluster.now,
@@ -43,7 +43,7 @@ it("counts restarts by node and cause, for a day", () => {
   const { cluster, findings, start } = makeMesh({ a: {} });
   for (const boot of [2, 3, 4]) {
     start();
-    cluster.register("a", { format: 4, bootId: `boot-${boot}` });
+    cluster.register("a", { bootId: `boot-${boot}` });
   }
   expect(findings()).toMatch(/^warning: in the last 24 h, jobs on a had 3 restarts .*rebooted/m);
   cluster.skip(25 * HOUR_MS);

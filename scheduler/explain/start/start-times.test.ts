@@ -12,7 +12,7 @@ class Pool {
   readonly cluster = new TestCluster();
 
   constructor() {
-    this.cluster.register("dev1", { format: 2 });
+    this.cluster.register("dev1");
     const earlier = this.run(2);
     this.cluster.skip(HOUR_S * 1_000);
     this.cluster.exit(earlier, "dev1");

@@ -41,10 +41,9 @@ export const ATTEMPT_GENERATORS = {
       ...(draw.b % 2 === 0 && { withNotice: true }),
     }),
   },
-  noteHang: { weight: 3, needs: "hangs", make: (draw) => ({ ...someAttempt(draw), since: draw.at - 1_000 }) },
+  noteHang: { weight: 3, make: (draw) => ({ ...someAttempt(draw), since: draw.at - 1_000 }) },
   noteIdle: {
     weight: 4,
-    needs: "poolRules",
     make: (draw) => {
       const { at, b } = draw;
       return {
@@ -55,7 +54,6 @@ export const ATTEMPT_GENERATORS = {
   },
   noteExecSession: {
     weight: 8,
-    needs: "fairPreemption",
     make: (draw) => {
       const running = [...draw.state.activeJobs()].filter(({ state }) => state.kind === "running");
       return { ...someAttempt(draw, running), isOpen: draw.b % 2 === 0 };
@@ -63,7 +61,6 @@ export const ATTEMPT_GENERATORS = {
   },
   testResume: {
     weight: 8,
-    needs: "resumeTests",
     make: (draw) => {
       const running = [...draw.state.activeJobs()].filter(({ state }) => state.kind === "running");
       return { ...someAttempt(draw, running), requestId: draw.requestId, by: draw.by };
@@ -71,13 +68,11 @@ export const ATTEMPT_GENERATORS = {
   },
   noteRungs: {
     weight: 3,
-    needs: "sweepRules",
     make: (draw) => ({ ...someAttempt(draw), reading: { rungs: [draw.b, draw.d].map(String) } }),
   },
   noteCheckpoint: { weight: 12, make: drawCheckpoint },
   noteExport: {
     weight: 6,
-    needs: "buckets",
     make: ({ state, at, a, b, d }) => {
       const job = pickIfAny(state.files.exporting.values(), a);
       const task = job && nextExportTask(state, job, at);
@@ -95,7 +90,6 @@ export const ATTEMPT_GENERATORS = {
   },
   setExport: {
     weight: 2,
-    needs: "exportRepair",
     make: ({ state, requestId, a, b, d }) => {
       const target = {
         bucket: { ...BUCKET, source: pickFrom(["models", "other"], d) },
@@ -126,7 +120,6 @@ export const ATTEMPT_GENERATORS = {
   },
   noteCopies: {
     weight: 3,
-    needs: "artifacts",
     make: ({ a, b, d }) => ({
       changes: [{ id: someContent(a).id, node: pickFrom(NODES, b), isThere: d % 2 === 0 }],
     }),

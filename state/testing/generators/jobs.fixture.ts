@@ -38,19 +38,16 @@ export const JOB_GENERATORS = {
   },
   changeJob: {
     weight: 24,
-    needs: "jobChanges",
     make: (draw) => ({ requestId: draw.requestId, by: draw.by, ...drawChange(draw) }),
   },
-  beginDue: { weight: 3, needs: "jobChanges", make: () => ({}) },
+  beginDue: { weight: 3, make: () => ({}) },
   cancelLate: { weight: 3, make: () => ({}) },
   noteDiskSpace: {
     weight: 2,
-    needs: "diskShortages",
     make: ({ a, b }) => ({ node: pickFrom(NODES, a), bytes: b % 200 }),
   },
   failForSpace: {
     weight: 3,
-    needs: "diskShortages",
     make: ({ state, a }) => {
       const job = someJob(state, a, [...state.jobsShortOfSpace()]);
       return { job, attempt: state.job(job)?.attempts ?? 0 };
@@ -69,7 +66,6 @@ export const JOB_GENERATORS = {
   },
   purgeJobs: {
     weight: 2,
-    needs: "clockJumps",
     make: ({ state, at, wrong }) => ({
       at: wrong ? at : at + PURGE_AFTER_MS,
       jobs: [...state.jobNumbers(), ...state.sweeps.keys()],

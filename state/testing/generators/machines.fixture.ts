@@ -13,7 +13,6 @@ export const MACHINE_GENERATORS = {
   changePool: { make: ({ requestId, b }) => ({ requestId, pool, change: { idleSeconds: b } }) },
   deletePool: { make: ({ requestId, b }) => ({ requestId, pool, atOnce: b % 2 === 0 }) },
   noteStrays: {
-    needs: "strays",
     weight: 3,
     make: ({ b }) => ({ pool, strays: b % 2 === 0 ? [] : ["clone"], isFinal: b % 4 === 0 }),
   },

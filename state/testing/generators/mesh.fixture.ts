@@ -27,7 +27,6 @@ export const MESH_GENERATORS = {
   recoverMesh: { make: ({ a }) => ({ survivor: pickFrom(NODES, 0), leftBehind: [2 + (a % 4)] }) },
   noteClockJump: {
     weight: 2,
-    needs: "clockJumps",
     make: ({ cluster, a, b }) => {
       const byMs = pickFrom([60_000, -60_000, 86_400_000, -86_400_000], a);
       cluster.skip(byMs);
@@ -35,11 +34,9 @@ export const MESH_GENERATORS = {
     },
   },
   setBackupSchedule: {
-    needs: "backups",
     make: ({ requestId, a }) => ({ requestId, schedule: a % 4 === 3 ? null : SCHEDULE }),
   },
   noteBackup: {
-    needs: "backups",
     make: ({ a }) => ({ node: "dev1", salt: SCHEDULE.key.salt, failure: a % 2 === 0 ? null : "disk full" }),
   },
   setQuota: {
@@ -114,11 +111,9 @@ export const MESH_GENERATORS = {
   revokeApiToken: { make: ({ requestId }) => ({ requestId, name: "script" }) },
   beginCaRotation: {
     weight: 2,
-    needs: "caRotation",
     make: ({ state }) => ({ number: (state.mesh?.rotation?.number ?? 0) + 1, authority }),
   },
   noteCertified: {
-    needs: "caRotation",
     make: ({ state, a }) => ({
       number: state.mesh?.rotation?.number ?? 0,
       stage: state.mesh?.rotation?.stage.kind ?? "rotating",
@@ -127,7 +122,6 @@ export const MESH_GENERATORS = {
   },
   resealSecrets: {
     weight: 4,
-    needs: "caRotation",
     make: () => ({
       values: [
         ["old", "new"],
@@ -136,7 +130,6 @@ export const MESH_GENERATORS = {
     }),
   },
   retireCa: {
-    needs: "caRotation",
     make: ({ state, by, wrong }) => ({ by, number: state.mesh?.rotation?.number ?? 0, force: !wrong }),
   },
 } satisfies Partial<Generators>;

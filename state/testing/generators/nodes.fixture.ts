@@ -1,6 +1,4 @@
-import { FORMAT } from "../../../model/format.ts";
 import { DEFAULT_POOL, nodeId, poolId, session, type NodeId } from "../../../model/ids.ts";
-import { formatOf } from "../../format.ts";
 import { testFacts, type TestMachine } from "../cluster.fixture.ts";
 import { GUEST, NODES, pickFrom, pickIfAny, type Draw, type Generators } from "./draw.fixture.ts";
 
@@ -20,11 +18,10 @@ export const NODE_GENERATORS = {
   },
   registerNode: {
     weight: 12,
-    make: ({ state, wrong, a, b, d }) => {
+    make: ({ state, wrong, a, b }) => {
       const name = pickFrom([...NODES, GUEST], a);
       const setup = state.mesh?.pools?.[DEFAULT_POOL]?.setupTask?.version;
-      const format = d % 3 === 2 ? FORMAT : formatOf(state);
-      const facts = testFacts(wrong ? "stranger" : name, machineOf(name, b, format));
+      const facts = testFacts(wrong ? "stranger" : name, machineOf(name, b));
       return { facts: setup === undefined ? facts : { ...facts, setup } };
     },
   },
@@ -32,7 +29,6 @@ export const NODE_GENERATORS = {
   expireNode: { weight: 4, make: (draw) => ({ ...someSession(draw), reason: "silent" }) },
   noteWait: {
     weight: 4,
-    needs: "pause",
     make: (draw) => {
       const lost = draw.state.nodes.values().filter(({ state }) => state.kind === "lost");
       return { ...someSession(draw, pickIfAny(lost, draw.a)?.id), waitedMs: draw.b * 1_000 };
@@ -68,7 +64,6 @@ export const NODE_GENERATORS = {
     make: ({ requestId, by, ...draw }) => ({ requestId, by, nodes: [someNode(draw)], reason: "new" }),
   },
   moveNode: {
-    needs: "nodeMoves",
     make: ({ requestId, b, ...draw }) => ({
       requestId,
       node: someNode(draw),
@@ -91,8 +86,7 @@ export const NODE_GENERATORS = {
   },
 } satisfies Partial<Generators>;
 
-/** Only dev1 has `format`, so its upgrade raises the mesh's. */
-export function machineOf(name: string, variant: number, format: number): TestMachine {
+export function machineOf(name: string, variant: number): TestMachine {
   return {
     gpus: variant % 11 === 10 ? 1 : 2,
     slots: 4,
@@ -102,7 +96,6 @@ export function machineOf(name: string, variant: number, format: number): TestMa
     ...(name === "dev3" && variant % 2 === 0 ? { mig: ["3g.40gb", "1g.10gb", "1g.10gb"] } : {}),
     labels: name === "dev2" ? ["disk=nvme", "rack=r1"] : [`rack=r${name === "dev1" ? 1 : 2}`],
     bootId: `boot-${variant % 13 === 12 ? variant : 0}`,
-    format: name === "dev1" ? format : FORMAT,
     sick: variant % 9 === 8 ? [variant % 2] : [],
   };
 }

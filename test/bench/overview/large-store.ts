@@ -12,7 +12,7 @@ export async function largeStore(nodes: number, jobs: number): Promise<MemorySto
   const store = await storeOfMesh({ certificatePem: "", privateKeyPem: "key" });
   const all = (commands: readonly Command[]): Promise<unknown> =>
     Promise.all(commands.map((command) => propose(store, command)));
-  await all([{ kind: "registerNode", at: NOW, facts: { ...machine("one"), format: FORMAT } }]);
+  await all([{ kind: "registerNode", at: NOW, facts: machine("one") }]);
   const token = { tokenId: "t1", secretHash: hashSecret(SECRET) };
   await all(
     Array.from({ length: nodes - 1 }, (_, nth) => `gpu-${nth + 1}`).flatMap((name): Command[] => [

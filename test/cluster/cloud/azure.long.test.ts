@@ -24,7 +24,7 @@ it("an allocation that fails with Azure's real delays keeps its reason, and its 
 
   const store = await storeOfMesh("n1");
   const plan = testPlan({ vm: { diskGib: 256 } });
-  await register(store, "n1", { format: 3 });
+  await register(store, "n1");
   await propose(store, { kind: "createPool", at: Date.now(), requestId: "create", plan });
   await propose(store, { kind: "askMachine", at: Date.now(), pool: plan.pool, spot: false });
   const maker: MachineMaker = {

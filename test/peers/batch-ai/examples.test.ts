@@ -8,7 +8,6 @@ import type { ApiContext } from "../../../daemon/api/api-context.ts";
 import { answerBatchAi } from "../../../daemon/http/batch-ai/answer-batch-ai.ts";
 import { createAuthority } from "../../../daemon/security/ca.ts";
 import { hashSecret } from "../../../daemon/security/join-token.ts";
-import { FORMAT } from "../../../model/format.ts";
 
 const data = join(import.meta.dirname, "../../../../shared/data/batch-ai");
 const read = (path: string): unknown => JSON.parse(readFileSync(join(data, path), "utf8"));
@@ -46,7 +45,7 @@ const others = examples.filter((name) => ![...order, ...last].includes(name));
 
 it("takes the request of every published example, and gives an answer that the definition allows", async () => {
   const store = await storeOfMesh(await createAuthority("mesh-1"));
-  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format: FORMAT } });
+  await propose(store, { kind: "registerNode", at: NOW, facts: machine("one") });
   const secret = "A".repeat(22);
   const token = {
     id: "0123abcd",

@@ -1,6 +1,5 @@
 import { cycle, nextDue } from "../../../scheduler/cycle.ts";
 import type { ApplyResult, Command } from "../../../model/command.ts";
-import { FORMAT } from "../../../model/format.ts";
 import { nodeId, poolId, type JobId, type NodeId } from "../../../model/ids.ts";
 import { indexSet } from "../../../model/index-set.ts";
 import type { JobRecord } from "../../../model/job/job.ts";
@@ -67,7 +66,7 @@ export class World extends TestCluster {
   begin(): void {
     const { ownDisks, rented, minRunSeconds, faults } = this.scenario;
     const at = this.now;
-    this.register("head", { gpus: 0, format: FORMAT });
+    this.register("head", { gpus: 0 });
     for (const [index, usedBytes] of ownDisks.entries()) this.#join(`own${index}`, usedBytes);
     if (rented !== null) {
       const plan = testPlan({ dedicated: { least: rented.least, most: rented.most } });
@@ -160,7 +159,7 @@ export class World extends TestCluster {
 
   #join(name: string, usedBytes: number): void {
     this.#otherBytes.set(name, usedBytes);
-    this.register(name, { pool: POOL, format: FORMAT });
+    this.register(name, { pool: POOL });
   }
 
   #make(machine: NodeId): void {

@@ -1,5 +1,4 @@
 import { MeshClock } from "../../../daemon/mesh/mesh-clock.ts";
-import { FORMAT } from "../../../model/format.ts";
 import { nodeId, type NodeId } from "../../../model/ids.ts";
 import { apply } from "../../../state/apply.ts";
 import { testFacts, type TestMachine } from "../../../state/testing/cluster.fixture.ts";
@@ -79,7 +78,7 @@ export class World {
     if (this.disks.has(node))
       this.propose({
         kind: "registerNode",
-        facts: testFacts(node, { ...this.#facts.get(node), format: FORMAT }),
+        facts: testFacts(node, { ...this.#facts.get(node) }),
       });
   }
 
