@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { plan } from "./cycle.fixture.ts";
 import { describeTurn } from "./explain/turn.ts";
-import { DEFAULT_POOL, poolId } from "../model/ids.ts";
+import { DEFAULT_POOL } from "../model/ids.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import type { QueueOrder } from "../model/queueing/need.ts";
 import { TestCluster } from "../state/testing/cluster.fixture.ts";
