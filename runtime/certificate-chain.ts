@@ -42,11 +42,9 @@ export function trustDigest(authorities: string): string {
 /**
  * The authorities (PEM) that a member trusts once it takes a renewed certificate; null if it must not take it. Trust only
  * moves forward, so a late answer or a deposed leader cannot bring a retired key back.
- *
- * @param offered has no authorities if it comes from an older daemon
  */
 export function nextTrust(present: string, offered: Certified): string | null {
-  const authorities = offered.authorities || present;
+  const { authorities } = offered;
   const [before, after] = [certificatesIn(present), certificatesIn(authorities)];
   const leaf = new X509Certificate(offered.certificate);
   if (!isIssuedBy(leaf, after.slice(0, 1)) || !leadsTo(offered.certificate, before.slice(0, 1))) return null;

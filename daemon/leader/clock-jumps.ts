@@ -1,7 +1,6 @@
 import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
 import { durationText } from "../../scheduler/explain/turn.ts";
-import { supports } from "../../model/format.ts";
 import { CLOCKS_AGREE_MS, type ClockSample, type MeshClock } from "../mesh/mesh-clock.ts";
 import type { Store } from "../state-store/store.ts";
 
@@ -52,8 +51,7 @@ export function startClockJumps({ store, clock, clocks, log }: ClockJumpsOptions
     const at = clock.now() + byMs;
     // Until the jump is committed, the earlier of the two times is the harmless one.
     if (byMs < 0) clock.set(at);
-    if (supports(store.view(), "clockJumps"))
-      await store.propose({ kind: "noteClockJump", at, byMs, ...(afterBoot && { afterBoot }) });
+    await store.propose({ kind: "noteClockJump", at, byMs, ...(afterBoot && { afterBoot }) });
     if (byMs > 0) clock.set(clock.now() + byMs);
     log(`the mesh's clock is set ${jump}`);
   };

@@ -2,9 +2,8 @@ import { status, type ServiceError } from "@grpc/grpc-js";
 import type { CopyResultsRequest } from "../../proto/gen/gpumesh/v1/CopyResultsRequest.ts";
 import type { KeepResultsReply__Output } from "../../proto/gen/gpumesh/v1/KeepResultsReply.ts";
 import type { Command } from "../../model/command.ts";
-import { supports } from "../../model/format.ts";
 import { nodeId, type NodeId } from "../../model/ids.ts";
-import { RESULT_BYTES_MAX, type ResultPart } from "../../model/job/results.ts";
+import type { ResultPart } from "../../model/job/results.ts";
 import { holdersOf, logsOnNodes } from "../../state/artifacts/catalogue.ts";
 import { sourcesOf } from "../../state/artifacts/plan.ts";
 import type { PlannedCopy } from "../../state/artifacts/repair-queue.ts";
@@ -15,8 +14,8 @@ import type { Peers } from "../mesh/peers.ts";
 import type { Store } from "../state-store/store.ts";
 
 const COPY_MS_MAX = 24 * 3_600_000;
-/** Before format 4, after so many failures, a machine that waits to be deleted moves only the logs. */
-const EVACUATION_FAILURES_MAX = 5;
+/** After so many failures, results that only deleted machines are known to have count as lost. */
+const ORPHAN_FAILURES_MAX = 5;
 
 export interface CopyOptions {
   readonly store: Store;
@@ -38,7 +37,6 @@ export async function copyArtifact(options: CopyOptions, one: Try): Promise<Comm
   if (encoding.kind === "folders") {
     const part = await copyResults(options, { ...encoding.part, holders: from }, one);
     if (part !== null) return { kind: "noteResultCopy", at: now(), part };
-    if (!supports(store.view(), "artifacts")) throw new Error("no node has them");
     // Retention has deleted them, or they are only on a lost node. With any record, the search is not repeated.
     const changes = [...from, to].map((node) => ({ id, node, isThere: false }));
     return { kind: "noteCopies", at: now(), changes };
@@ -68,9 +66,7 @@ export async function copyArtifact(options: CopyOptions, one: Try): Promise<Comm
     await callPeer(peers, to, signal, "peer.keepTree", { id, from, bytes: due.artifact.bytes, labelJson });
   else
     await callPeer(peers, to, signal, "peer.keepContent", { id, from: from[failures % from.length] ?? "" });
-  if (supports(store.view(), "artifacts") || job === undefined)
-    return { kind: "noteCopies", at: now(), changes: [{ id, node: to, isThere: true }] };
-  return { kind: "noteCheckpoint", at: now(), job, change: { kind: "replicated", id, nodes: [...from, to] } };
+  return { kind: "noteCopies", at: now(), changes: [{ id, node: to, isThere: true }] };
 }
 
 /** Returns the part with its new holders, or as lost. Null if no node has the files of a part that is not at risk. */
@@ -80,42 +76,34 @@ async function copyResults(
   { due: { why, artifact }, to, failures }: Try,
 ): Promise<ResultPart | null> {
   const { job, attempt, node, holders } = part;
-  const skipsUnreadable = supports(store.view(), "unreadableResults");
-  const request = { jobId: job, attempt, node, to, skipsUnreadable };
-  const isOld = !supports(store.view(), "artifacts");
-  const hasGate = supports(store.view(), "deletionGate");
   // With any limit, the copy leaves some of the other disk free.
-  const limit = isOld || (why === "eager" && !hasGate) ? RESULT_BYTES_MAX : Number.MAX_SAFE_INTEGER;
-  const maxBytes = why === "repair" || part.atRisk === "keep" ? 0 : limit;
+  const maxBytes = why === "repair" || part.atRisk === "keep" ? 0 : Number.MAX_SAFE_INTEGER;
+  const request = { jobId: job, attempt, node, to, skipsUnreadable: true, maxBytes };
   const [logsOn] = logsOnNodes(store.view(), [node])
     .flatMap((logs) => sourcesOf(store.view(), logs))
     .filter((holder) => holder !== node);
-  // Before format 5, `outputs.keep` made whole copies that the state does not know of.
+  // Stored results with `outputs.keep` may have whole copies that the state does not know of.
   const sources = artifact.copies === 1 || part.lost ? holders : resultSources(directory, part);
   const { noSpaceOn, ...rest } = part;
   const gone = { ...rest, lost: { reason: "no other node had a copy", ...(logsOn && { logsOn }) } };
   try {
-    const made = await copy(peers, { sources, holders }, { ...request, maxBytes });
+    const made = await copy(peers, { sources, holders }, request);
     if (made !== null)
       return {
         job,
         attempt,
         node,
         holders: [made.source, to],
-        ...(!isOld && { bytes: made.bytes }),
+        bytes: made.bytes,
         ...(made.hasUnreadable && { hasUnreadable: true }),
       };
   } catch (error) {
     const { code, details: reason } = error as ServiceError;
-    if (hasGate && code === status.RESOURCE_EXHAUSTED && noSpaceOn === undefined)
+    if (code === status.RESOURCE_EXHAUSTED && noSpaceOn === undefined)
       await store.propose({ kind: "noteResultCopy", at: now(), part: { ...part, noSpaceOn: to } });
-    if (why === "eager" && (code === status.OUT_OF_RANGE || code === status.DATA_LOSS))
-      return { ...rest, notCopied: reason };
-    if (!isOld && why !== "orphan") throw error;
-    if (why === "repair" || (code !== status.OUT_OF_RANGE && failures < EVACUATION_FAILURES_MAX)) throw error;
-    if (why === "orphan") return gone;
-    const source = await copy(peers, { sources, holders }, { ...request, logsOnly: true });
-    return { ...part, lost: { reason, ...(source !== null && { logsOn: to }) } };
+    if (why === "eager" && code === status.DATA_LOSS) return { ...rest, notCopied: reason };
+    if (why === "orphan" && failures >= ORPHAN_FAILURES_MAX) return gone;
+    throw error;
   }
   return why === "repair" && part.atRisk === undefined ? null : gone;
 }

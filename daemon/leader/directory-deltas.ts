@@ -16,11 +16,6 @@ interface Edition {
   readonly whole: () => FromLeader;
 }
 
-interface Reader {
-  readonly takesChanges: boolean;
-  has: Edition;
-}
-
 /**
  * Keeps the directories of all daemons like the leader's. Each gets only the members that have changed, and a large mesh
  * gathers changes. So however many machines join, the leader sends at most 500 short messages a second.
@@ -28,7 +23,8 @@ interface Reader {
 export class DirectoryDeltas<Line> {
   readonly #directory: Directory;
   readonly #send: (line: Line, message: FromLeader) => void;
-  readonly #readers = new Map<Line, Reader>();
+  /** The edition that each daemon has. */
+  readonly #readers = new Map<Line, Edition>();
   /** Null after a change, until somebody needs it. */
   #edition: Edition | null = null;
   #pause: NodeJS.Timeout | null = null;
@@ -57,7 +53,7 @@ export class DirectoryDeltas<Line> {
    */
   add(line: Line, known: { readonly digest: string } | null): void {
     const newest = this.#newest();
-    this.#readers.set(line, { takesChanges: known !== null, has: newest });
+    this.#readers.set(line, newest);
     this.#send(line, known?.digest === newest.digest ? this.#changesSince(newest) : newest.whole());
   }
 
@@ -67,11 +63,11 @@ export class DirectoryDeltas<Line> {
 
   /** Sends a daemon what it lacks, without the pause. Returns whether there was anything. */
   deliver(line: Line): boolean {
-    const reader = this.#readers.get(line);
+    const known = this.#readers.get(line);
     const newest = this.#newest();
-    if (reader === undefined || reader.has === newest) return false;
-    this.#send(line, reader.takesChanges ? this.#changesSince(reader.has) : newest.whole());
-    reader.has = newest;
+    if (known === undefined || known === newest) return false;
+    this.#send(line, this.#changesSince(known));
+    this.#readers.set(line, newest);
     return true;
   }
 

@@ -1,4 +1,3 @@
-import { supports } from "../../model/format.ts";
 import type { NodeId } from "../../model/ids.ts";
 import type { NoteExecSession } from "../../model/job/exec-session.ts";
 import type { JobRecord } from "../../model/job/job.ts";
@@ -18,7 +17,7 @@ export function findSessionChange(
   reporter: NodeId,
   reports: SessionReports,
 ): Omit<NoteExecSession, "at"> | null {
-  if (state.kind !== "running" || !supports(view, "fairPreemption")) return null;
+  if (state.kind !== "running") return null;
   const { number: attempt, parts } = state.attempt;
   const name = `${id}.${attempt}`;
   const isFair = fairPreemptionOf(view.mesh, spec.pool) !== undefined;

@@ -15,7 +15,6 @@ import {
 import type { Peers } from "../mesh/peers.ts";
 import type { Store } from "../state-store/store.ts";
 import { orderBucketTask } from "../orders/bucket-order.ts";
-import { supports } from "../../model/format.ts";
 import { defined } from "../../model/defined.ts";
 import { remainsOf } from "../../model/job/removal.ts";
 
@@ -79,8 +78,7 @@ export function startExports({ store, peers, now, log }: ExportsOptions): () => 
     const hasNobody =
       node === undefined && isTerminal(job.state) && !mayGetExporter(view, bucket, job.spec.pool);
     const hasWaited = times >= TRIES_WITHOUT_EXPORTER || view.files.exports.get(id)?.failures !== undefined;
-    const isPermanent =
-      supports(view, "exportRepair") && (reply.isPermanent || isDenied || (hasNobody && hasWaited));
+    const isPermanent = reply.isPermanent || isDenied || (hasNobody && hasWaited);
     const isOutage = message !== "" && !isPermanent;
     if (isOutage)
       retries.set(id, { times, revision, notBefore: performance.now() + backoffMs(RETRY, times) });

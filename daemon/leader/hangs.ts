@@ -1,6 +1,5 @@
 import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
-import { supports } from "../../model/format.ts";
 import { isNewHang, type NoteHang } from "../../model/job/hang.ts";
 import type { StateView } from "../../state/state-view.ts";
 import type { Store } from "../state-store/store.ts";
@@ -32,7 +31,6 @@ export function findHangs(
   sessions: HangsOptions["sessions"],
   at: number,
 ): readonly NoteHang[] {
-  if (!supports(view, "hangs")) return [];
   return [...view.activeJobs()].flatMap((job) => {
     if (job.state.kind !== "running") return [];
     const { number: attempt, parts } = job.state.attempt;

@@ -1,4 +1,3 @@
-import { supports } from "../../model/format.ts";
 import type { NodeId } from "../../model/ids.ts";
 import { isShortage } from "../../model/pool/choice.ts";
 import type { ForgetMachine, GiveUpMachine, NoteMachine } from "../../model/pool/cloud-command.ts";
@@ -109,7 +108,7 @@ function withMachine(
     reason: `its provider has stopped it${problem === undefined ? "" : `: ${problem.message}`}`,
     ...(problem && isShortage(problem) ? { problem } : failsByVanishing(machine) && { failed: true }),
     atOnce: true,
-    ...(supports(view, "gateAtCommit") && { evicted: there.state }),
+    evicted: there.state,
   });
 }
 

@@ -1,6 +1,5 @@
 import type { Logger } from "../../runtime/logger.ts";
 import { defined } from "../../model/defined.ts";
-import { supports } from "../../model/format.ts";
 import { nodeId, type PoolId } from "../../model/ids.ts";
 import { findPlan, listChoices, type ProviderOptions } from "../../model/pool/choice.ts";
 import type { Machine } from "../../model/pool/machine.ts";
@@ -271,7 +270,7 @@ class Rounds {
           .view()
           .cloud.plans.values()
           .some((plan) => isFirstStrayRefusal(plan, name));
-    if (isFirst && supports(store.view(), "choiceFaults"))
+    if (isFirst)
       await this.#propose({ kind: "noteMachine", at: now(), machine: nodeId(name), is: "undeleted", cause });
   }
 
@@ -281,7 +280,6 @@ class Rounds {
 
   async #noteListFailures({ problemAt }: Survey): Promise<void> {
     const { store, now } = this.#options;
-    if (!supports(store.view(), "choiceFaults")) return;
     const plans = [...store.view().cloud.plans.values()].filter(({ provider }) => provider === this.#name);
     for (const { pool, choice, listFailure } of plans.flatMap(listChoices)) {
       const problem = problemAt(choice?.options ?? {}) ?? null;
@@ -313,8 +311,7 @@ class Rounds {
     for (const { provider, pool, trouble } of view.cloud.plans.values()) {
       if (provider !== this.#name || trouble === undefined) continue;
       // An earlier leader may have noted the outage. A trouble with `at` is a refused order.
-      const isOutage = supports(view, "poolChoices") && trouble.at === undefined;
-      if (wasTroubled || isOutage)
+      if (wasTroubled || trouble.at === undefined)
         await this.#propose({ kind: "noteTrouble", at: this.#options.now(), pool, problem: null });
     }
   }

@@ -1,5 +1,4 @@
 import { mayReleaseEarly } from "../../state/early-release.ts";
-import { supports } from "../../model/format.ts";
 import { isOnSharedStorage, lastDeclaredAt } from "../../model/job/declared-saves.ts";
 import type { Attempt, JobRecord, JobState, Part, PartProgress } from "../../model/job/job.ts";
 import { activeAttempt } from "../../model/job/job.ts";
@@ -118,14 +117,10 @@ function orderFor(
       });
       const graceMs = graceMsOf(view, job, state, now);
       const left = attempt.parts.filter((other) => !isGone(other));
-      // Before format 9, only the launchers of MPI are left then.
-      const restMs = supports(attempt, "resumeChoice") ? graceMs : Math.min(graceMs, STOP_GRACE_MS);
       if (graceMs > 0 && left.every(({ node }) => haveRanksEnded(node, job.id, attempt.number)))
         return {
           key: `end ${name}`,
-          message: () => ({
-            stop: { ...stop(), graceMs: restMs, ranksEnded: true },
-          }),
+          message: () => ({ stop: { ...stop(), graceMs, ranksEnded: true } }),
         };
       if (graceMs > 0 && job.spec.onPreempt !== undefined && isEvicted(state))
         return {
@@ -180,12 +175,7 @@ function isEvicted({ startedAt, outcome }: Terminating): boolean {
  */
 export function startsWithReport(view: StateView, job: JobId, report: PartReport): boolean {
   const spec = view.liveJob(job)?.spec;
-  return (
-    report.kind === "prepared" &&
-    supports(view, "directStart") &&
-    spec?.nodeCount === 1 &&
-    spec.deadline === undefined
-  );
+  return report.kind === "prepared" && spec?.nodeCount === 1 && spec.deadline === undefined;
 }
 
 const PROGRESS_ORDER = ["assigned", "prepared", "started", "exited", "stopped", "lost"] as const;

@@ -103,7 +103,6 @@ export class IdleWatch {
       gpus.flatMap((uuid) => this.#sessions.gpuMeterOf(node)?.readingOf(uuid) ?? []),
     );
     if (!readings.some(({ utilizationPercent = 0 }) => utilizationPercent > 0)) return Infinity;
-    // A node of 0.6.0 reports no silence.
     const silences = withGpus.map(({ node }) => this.#sessions.activityOf(node, id, number)?.silentMs ?? 0);
     const unsavedMs = Math.max(0, at - (state.savedAt ?? -Infinity));
     return Math.min(unsavedMs, ...silences);

@@ -206,7 +206,6 @@ export class Prefetching {
 }
 
 function reasonOf(error: unknown): string {
-  if (hasErrorCode(error, status.UNIMPLEMENTED)) return "its gpumesh is too old";
   return error instanceof Error && "details" in error ? String(error.details) : errorMessage(error);
 }
 

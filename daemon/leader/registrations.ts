@@ -1,4 +1,4 @@
-import { FORMAT, supports } from "../../model/format.ts";
+import { FORMAT } from "../../model/format.ts";
 import type { NodeId, Session } from "../../model/ids.ts";
 import type { NodeFacts } from "../../model/node/node.ts";
 import { parseNodeFacts } from "../../model/schemas.ts";
@@ -62,7 +62,7 @@ export class Registrations {
       at: this.#now(),
       facts,
       ...(isForgotten && { readmitAs: member }),
-      ...(absentMs > 0 && supports({ mesh }, "pause") && { absentMs }),
+      ...(absentMs > 0 && { absentMs }),
     } as const;
     this.#proposed.set(facts.id, command);
     const result = await this.#store.propose(command);

@@ -1,5 +1,4 @@
 import { isDeepStrictEqual } from "node:util";
-import { supports } from "../../model/format.ts";
 import { nodeId, type PoolId } from "../../model/ids.ts";
 import { listChoices } from "../../model/pool/choice.ts";
 import type { NoteStrays } from "../../model/pool/cloud-command.ts";
@@ -22,7 +21,7 @@ export function straySteps(
   at: number,
 ): readonly NoteStrays[] {
   const { mesh, cloud } = view;
-  if (mesh === null || !supports(view, "strays")) return [];
+  if (mesh === null) return [];
   const plans = [...cloud.plans.values()].filter((plan) => plan.provider === provider);
   const listed = new Set(survey.machines.map(({ name }) => name));
   const unrecorded = [...listed].filter((name) => !cloud.machines.has(nodeId(name))).toSorted();

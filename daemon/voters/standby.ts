@@ -1,4 +1,3 @@
-import { supports } from "../../model/format.ts";
 import { isUnreachable, type NodeRecord } from "../../model/node/node.ts";
 import type { StateView } from "../../state/state-view.ts";
 
@@ -13,7 +12,7 @@ export function wantedStandby(
   voters: readonly number[],
   learners: readonly number[],
 ): number | null {
-  if (voters.length !== 1 || !supports(view, "standby")) return null;
+  if (voters.length !== 1) return null;
   const isReady = (node: NodeRecord): boolean => node.state.kind === "ready" && !isUnreachable(node);
   const isLearner = ({ number }: NodeRecord): boolean => learners.includes(number);
   const cost = (node: NodeRecord): number =>

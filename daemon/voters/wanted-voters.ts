@@ -1,4 +1,3 @@
-import { supports } from "../../model/format.ts";
 import { isUnreachable, type NodeRecord, type VoteWish } from "../../model/node/node.ts";
 import type { StateView } from "../../state/state-view.ts";
 import type { Members } from "./members.ts";
@@ -58,7 +57,7 @@ export function wantedVoters(asked: WantedVotersOptions): readonly number[] {
   const options = withoutLeaving(asked);
   const { view, members, leader } = options;
   const candidates = candidatesOf(options);
-  const limitsSpot = supports(view, "spotMinority") && candidates.some(({ spot }) => !spot);
+  const limitsSpot = candidates.some(({ spot }) => !spot);
   const mayVanish = ({ spot, preferred }: Candidate): boolean => limitsSpot && spot && !preferred;
   const isAlone = candidates.some(mayVanish) && candidates.filter((one) => !mayVanish(one)).length === 1;
   const seats = isAlone ? 1 : seatsFor(candidates, members.voters.length);

@@ -1,4 +1,3 @@
-import { supports } from "../../model/format.ts";
 import type { NodeId } from "../../model/ids.ts";
 import { isUnreachable, type NodeRecord } from "../../model/node/node.ts";
 import { WITNESSES_MAX } from "../../model/node/witnesses.ts";
@@ -26,7 +25,7 @@ export function wantedWitnesses(view: StateView, voters: readonly number[], now:
   });
   const dedicated = here.filter(({ facts }) => facts?.spot === false);
   const withVoters = here.filter((node) => dedicated.includes(node) || voters.includes(node.number));
-  const few = dedicated.length === 1 && supports(view, "spotMinority") ? withVoters : here;
+  const few = dedicated.length === 1 ? withVoters : here;
   const left = new Set(dedicated.length >= 2 ? dedicated : few);
   const chosen: NodeRecord[] = [];
   while (chosen.length < WITNESSES_MAX && left.size > 0) {

@@ -41,7 +41,7 @@ function expandAfter(before: string, variable: string): string {
   return `${open}"$${variable}"${open}`;
 }
 
-/** A parameter whose values arrive unchanged. Plain words need no `literal`, which older daemons lack. */
+/** A parameter whose values arrive unchanged. Plain words need no `literal`. */
 export function literalParameter(values: readonly string[]): Entries {
   return { values, ...(values.some((one) => shellWord(one) !== one) && { literal: true }) };
 }

@@ -16,7 +16,7 @@ import { isObject } from "../merge-patch.ts";
 /**
  * `typed`: a number or boolean whose usual form differs from the file, such as `1.10`, stays the text of the file,
  * and `<<` merges. `kept`: it becomes its value, and `<<` is a name. Sweeps that the mesh keeps are read in this way,
- * because 0.1.0 did so.
+ * so that the values of a stored sweep never change.
  */
 export type Reading = "typed" | "kept";
 

@@ -2,7 +2,6 @@ import { faultsOfTrial, rulesOfTrial, type ParsedSweep } from "../../jobfile/swe
 import type { Admitted } from "../../model/admitted.ts";
 import { defined } from "../../model/defined.ts";
 import type { Fault } from "../../model/fault.ts";
-import { supports } from "../../model/format.ts";
 import { updatedSpec, type JobUpdate } from "../../model/job/job-change.ts";
 import type { JobSpec } from "../../model/job/job.ts";
 import type { Sweep, SweepRules } from "../../model/job/sweep.ts";
@@ -150,8 +149,7 @@ export class Admission {
   }
 
   #confine(spec: JobSpec, submitter: Principal): JobSpec {
-    const { credential: _, ...confined } = confine(spec, confinementOf(submitter));
-    return supports(this.#view, "principals") ? { ...confined, credential: submitter.credential } : confined;
+    return { ...confine(spec, confinementOf(submitter)), credential: submitter.credential };
   }
 
   #listDenials(spec: JobSpec, submitter: Principal): readonly string[] {

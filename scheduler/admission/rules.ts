@@ -1,7 +1,6 @@
 import { missingDataSets, projectDataFaults } from "../explain/data-sets.ts";
 import { deadlineFaults } from "../explain/feasibility.ts";
 import { faultsOfFileServers } from "../explain/file-servers.ts";
-import { formatFaults } from "../explain/format-faults.ts";
 import { faultsOfCopies } from "../explain/results.ts";
 import type { Fault } from "../../model/fault.ts";
 import type { JobSpec } from "../../model/job/job.ts";
@@ -46,7 +45,6 @@ export const RIGHTS = {
 
 /** Each gives the faults that keep the job from running. */
 export const RULES = {
-  format: ({ view, spec }) => formatFaults(view, spec),
   inputs: ({ view, inputs }) => inputFaults(view, inputs),
   deadline: ({ spec, now }) => deadlineFaults(spec, now),
   timeLimit: ({ view, spec }) => timeLimitFaults(view.mesh, spec),

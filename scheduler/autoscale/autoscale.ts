@@ -1,13 +1,7 @@
 import { defined } from "../../model/defined.ts";
 import type { DrainNodes } from "../../model/node/drain-command.ts";
 import type { AskMachine, GiveUpMachine, NoteMachine } from "../../model/pool/cloud-command.ts";
-import {
-  EVACUATION_MS_MAX,
-  JOIN_MS_MAX,
-  PROBATION_MS,
-  takesPlace,
-  type Machine,
-} from "../../model/pool/machine.ts";
+import { JOIN_MS_MAX, PROBATION_MS, takesPlace, type Machine } from "../../model/pool/machine.ts";
 import { backOffUntil, type PoolPlan } from "../../model/pool/pool-plan.ts";
 import { silenceEndsAt } from "../../state/artifacts/gate.ts";
 import { decideFates, type Decision } from "./fate.ts";
@@ -67,15 +61,7 @@ export function* autoscaleDue({
       if (trouble !== undefined) yield* new Set([trouble.until, trouble.gangsUntil ?? trouble.until]);
     yield* [plan, ...(plan.choices ?? [])].map(backOffUntil).filter(Number.isFinite);
   }
-  for (const {
-    name,
-    pool,
-    idleSince,
-    evacuatingSince,
-    probation,
-    state,
-    engineOutage,
-  } of cloud.machines.values()) {
+  for (const { name, pool, idleSince, probation, state, engineOutage } of cloud.machines.values()) {
     if (state.kind === "unwanted") continue;
     const plan = cloud.plans.get(pool);
     if (plan !== undefined && idleSince !== null) yield idleSince + plan.idleSeconds * 1_000;
@@ -83,7 +69,6 @@ export function* autoscaleDue({
     if (state.kind !== "joined") yield state.since + JOIN_MS_MAX;
     else if (probation !== undefined) yield* [state.since + GPU_START_MS, state.since + PROBATION_MS];
     if (engineOutage !== undefined) yield engineOutage.at + OUTAGE_EXPIRY_MS;
-    if (evacuatingSince !== undefined) yield evacuatingSince + EVACUATION_MS_MAX;
     const node = nodes.get(name);
     if (node?.state.kind === "lost") yield silenceEndsAt({ mesh }, node);
   }

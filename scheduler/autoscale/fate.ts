@@ -1,8 +1,7 @@
-import { supports } from "../../model/format.ts";
 import type { JobId, NodeId } from "../../model/ids.ts";
 import { isReady } from "../../model/node/node.ts";
 import type { GiveUpMachine } from "../../model/pool/cloud-command.ts";
-import { EVACUATION_MS_MAX, JOIN_MS_MAX, type Machine } from "../../model/pool/machine.ts";
+import { JOIN_MS_MAX, type Machine } from "../../model/pool/machine.ts";
 import type { PoolPlan } from "../../model/pool/pool-plan.ts";
 import { decideDeletion } from "../../state/artifacts/gate.ts";
 import { CatalogueLookup } from "../../state/artifacts/lookup.ts";
@@ -150,12 +149,8 @@ function idleExpiry(
     : { reason: `it was ordered for job ${job}, which could not start on it`, failed: true };
 }
 
-/** A machine stays until its last copies have moved. Before format 4, only results move, and for a limited time. */
-function mustEvacuate({ lookup, retired }: Claims, { name, pool, evacuatingSince }: Machine): boolean {
-  const { view, now } = lookup;
-  if (view.cloud.plans.get(pool)?.leaving?.atOnce === true) return false;
-  if (supports(view, "artifacts"))
-    return decideDeletion(lookup, name, { kind: "scaleDown", goesWith: retired }).kind === "keep";
-  const mayWait = now - (evacuatingSince ?? now) < EVACUATION_MS_MAX;
-  return mayWait && view.nodes.get(name)?.state.kind === "ready" && view.files.atRisk.has(name);
+/** A machine stays until its last copies have moved. */
+function mustEvacuate({ lookup, retired }: Claims, { name, pool }: Machine): boolean {
+  if (lookup.view.cloud.plans.get(pool)?.leaving?.atOnce === true) return false;
+  return decideDeletion(lookup, name, { kind: "scaleDown", goesWith: retired }).kind === "keep";
 }

@@ -10,7 +10,7 @@ function isPersistent(trouble: Trouble | undefined): boolean {
   return trouble !== undefined && (trouble.kind !== "passing" || trouble.times > 1);
 }
 
-/** Whether the provider refuses further machines like this one. Only from format 5 on. */
+/** Whether the provider refuses further machines like this one. */
 export function isInShortage(plan: PoolPlan, { choice }: Machine, now: number): boolean {
   const trouble = recentTrouble(planFor(plan, choice), now);
   return trouble?.at !== undefined && isPersistent(trouble);

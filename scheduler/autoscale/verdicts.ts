@@ -11,7 +11,6 @@ import { describeMissingTools, findMissingTools, type MissingTool } from "../../
 import { outageOf } from "../../state/interruption.ts";
 import { kindOf } from "../../state/nodes/node-kind.ts";
 import { given } from "../../model/defined.ts";
-import { supports } from "../../model/format.ts";
 import { findEngineOutage } from "../../state/cloud/engine-outage.ts";
 
 /** The machines on probation that have just failed or passed it. */
@@ -27,7 +26,7 @@ export function* verdicts(view: PlanView, now: number): Generator<NoteMachine> {
       if (probation.failure === undefined) yield { ...note, is: "failed", cause };
     } else if (missingTools.length > 0 && probation.failure === undefined) {
       const lack = `it ${describeMissingTools(missingTools)}`;
-      const isOfImage = supports(view, "missingTools") && isCommonLack(view, machine, missingTools);
+      const isOfImage = isCommonLack(view, machine, missingTools);
       yield { ...note, is: "failed", cause: lack, ...(isOfImage && { missingTools }) };
     } else if (state.kind === "joined" && now - state.since >= PROBATION_MS) {
       const isHealthy = node !== undefined && isReady(node) && !isEngineInDoubt(view, machine, now);

@@ -1,5 +1,4 @@
 import { failsOnGuess, listCheckpointWarnings } from "../../state/checkpoint-warnings.ts";
-import { supports } from "../../model/format.ts";
 import { nodeId } from "../../model/ids.ts";
 import { bucketUrl } from "../../model/job/export.ts";
 import { isTerminal, type JobRecord } from "../../model/job/job.ts";
@@ -60,7 +59,7 @@ export function checkpointStatus(view: StateView, job: JobRecord, now: number): 
   const nodes = [...new Set(holders.flat())].toSorted();
   const isReachable = (name: string): boolean => view.nodes.get(nodeId(name))?.state.kind === "ready";
   const isSingle = spec.member === undefined && spec.trial === undefined;
-  const canResume = isSingle && isTerminal(job.state) && supports(view, "resume") && !failsOnGuess(job);
+  const canResume = isSingle && isTerminal(job.state) && !failsOnGuess(job);
   // On shared storage, later writes may be only logs.
   const markedAt = job.mark?.attempt === newest.attempt && !isDeclared(newest) ? job.mark.at : undefined;
   return {

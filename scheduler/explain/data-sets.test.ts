@@ -6,7 +6,6 @@ import { describeExpiredUpload } from "../../state/artifacts/retention.ts";
 import { saveCheckpoint } from "../../state/testing/checkpoint.fixture.ts";
 import { TestCluster } from "../../state/testing/cluster.fixture.ts";
 import { missingDataSets, projectDataFaults } from "./data-sets.ts";
-import { formatFaults } from "./format-faults.ts";
 
 const content = { id: "1".repeat(64), bytes: 9, nodes: ["dev1", "dev2"], tree: true } as const;
 const images = { name: "images", path: "images", upload: true, content } as const;
@@ -26,11 +25,6 @@ it.each<[string, Partial<JobSpec>]>([
   ["images/cats, which is in images", { data: [images, { name: "cats", path: "images/cats" }] }],
 ])("refuses %s", (found, change) => {
   expect(projectDataFaults({ ...submit(6).spec, ...change })).toMatchObject([{ found }]);
-});
-
-it("refuses a relative path while some node would take it for a mount", () => {
-  const { cluster, spec } = submit(5);
-  expect(formatFaults(cluster.state, spec)).toMatchObject([{ path: "data" }]);
 });
 
 it.each([true, false])(

@@ -5,7 +5,7 @@ import { formatInstant } from "../../model/text/instant.ts";
 import { count } from "./demand.ts";
 import { nextStep, type NodeStatus } from "./node-next-step.ts";
 
-/** The mesh in the fields of the API, so that the CLI can also examine one with an older leader. */
+/** The mesh in the fields of the API, from which the CLI examines it. */
 export interface MeshPicture {
   readonly status: {
     readonly idleJobs: readonly IdleJob[];

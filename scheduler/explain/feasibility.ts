@@ -1,4 +1,3 @@
-import { supports } from "../../model/format.ts";
 import { specBy, writtenNumber } from "../../model/job/alternatives.ts";
 import type { Fault } from "../../model/fault.ts";
 import { describeGpus } from "../../model/job/gpu-kind.ts";
@@ -62,8 +61,6 @@ export function feasibility(view: StateView, spec: JobSpec, submittedBy = ""): F
 /** The faults of the alternative that the spec goes by. */
 function faultsOf(view: StateView, job: Asker, registered: readonly FreeCapacity[]): Fault[] {
   const { spec } = job;
-  if (spec.gpu?.kind === "name" && spec.gpu.name.includes("|") && !supports(view, "gpuAlternatives"))
-    return [{ path: "gpu", found: spec.gpu.name, allowed: `one name, ${UNTIL_UPGRADED}` }];
   const aboveQuota = quotaFaults(view, job, gpusRequestedBy(spec), "in all");
   if (aboveQuota.length > 0) return aboveQuota;
   const nodes = registered.filter((node) => node.record.facts?.pool === spec.pool);
@@ -103,8 +100,6 @@ function quotaFaults(view: StateView, job: Asker, held: number, where: string): 
   const allowed = `at most ${exceeded.gpus}${together}: the quota of ${describeHolder(exceeded)} in pool ${job.spec.pool}`;
   return [{ path: "gpusPerNode", found: `${count(held, "GPU")} ${where}`, allowed }];
 }
-
-const UNTIL_UPGRADED = "until all nodes run 0.2.0 or later: gpumesh mesh upgrade";
 
 /** Finds a fault where the job could not end before its deadline if it began as early as it may. `now` is in Unix ms. */
 export function deadlineFaults({ begin = 0, deadline, maxRunSeconds = 0 }: JobSpec, now: number): Fault[] {

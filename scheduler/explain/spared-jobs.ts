@@ -1,4 +1,3 @@
-import { supports } from "../../model/format.ts";
 import { priorityPoints, type JobRecord } from "../../model/job/job.ts";
 import type { PreemptionRule } from "../../model/job/preemption.ts";
 import { hasShortLimit } from "../../model/job/short-job.ts";
@@ -118,7 +117,6 @@ function whyTooCostly(search: Search, victims: readonly Victim[], gained: Holdin
 
 function whyNoShortJob({ job, plan }: Search, victims: readonly JobRecord[]): string | null {
   const { view, now, shares } = plan;
-  if (!supports(view, "shortJobs")) return "short jobs are no exception until all nodes are upgraded";
   if (hasMissedStart(job))
     return "this job no longer counts as short, because it did not start in its turn; submit it again once it prepares in time";
   if (!isShort(view, job, now)) return "this job has used up its hour as a short job";

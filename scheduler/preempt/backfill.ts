@@ -1,5 +1,4 @@
 import type { PlaceGang } from "../../model/command.ts";
-import { supports } from "../../model/format.ts";
 import type { NodeId } from "../../model/ids.ts";
 import { findReservation } from "../../model/job/job-reservation.ts";
 import type { JobRecord } from "../../model/job/job.ts";
@@ -63,7 +62,6 @@ export class Backfill {
   listLendersFor(job: JobRecord, rule: SearchRule): readonly Lender[] {
     if (rule === "backfill") return [];
     if (rule === "priority") return this.#listLenders(job, "moreUrgent");
-    if (!supports(this.#plan.view, "reservedBackfill")) return this.#listLenders(job, "endsInTime");
     const lenders = this.#listLenders(job, "endsInTime", "preemptible", "moreUrgent");
     // Two jobs cannot return to the same GPUs.
     return rule === "shortJob" ? lenders.filter(({ kind }) => kind === "future") : lenders;

@@ -1,4 +1,3 @@
-import { supports } from "../../model/format.ts";
 import { WHOLE_GPU } from "../../model/job/gpu-part.ts";
 import type { PoolId } from "../../model/ids.ts";
 import type { JobRecord } from "../../model/job/job.ts";
@@ -42,12 +41,7 @@ export function priceIdleGpus(view: PlanView, victim: JobRecord, job: JobRecord)
 /** Whether jobs like this one end within an hour, and can be held to that: by their time limit, or by preemption. A job that has not started in its turn gets no second one. */
 export function isOfShortKind(view: PlanView, job: JobRecord): boolean {
   const isBounded = job.spec.maxRunSeconds !== undefined || isResumable(job);
-  return (
-    isBounded &&
-    !hasMissedStart(job) &&
-    estimateRunMs(view, job) <= SHORT_MS_MAX &&
-    supports(view, "shortJobs")
-  );
+  return isBounded && !hasMissedStart(job) && estimateRunMs(view, job) <= SHORT_MS_MAX;
 }
 
 /** Whether the job is of a short kind, and its earlier attempts have not shown otherwise. */

@@ -46,7 +46,6 @@ export const ROWS: Record<
       notBy: /sweep|trial|rerun|array|map/,
     },
   ],
-  format: [{ job: { nodes: 2, shared: true }, says: /older gpumesh/, format: 4, notBy: /map/ }],
   inputs: [{ job: { inputsFrom: ["2"] }, says: /runs in place/, notBy: / sweep|trial|requeue/ }],
   deadline: [
     {

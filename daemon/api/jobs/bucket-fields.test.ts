@@ -1,5 +1,4 @@
 import { assert, describe, expect, it } from "vitest";
-import { formatFaults } from "../../../scheduler/explain/format-faults.ts";
 import { listStorage } from "../../../model/secrets/secret.ts";
 import { parseJobDocument } from "../../../jobfile/parse-job-file.ts";
 import { toJobSpec } from "../../../jobfile/to-job-spec.ts";
@@ -18,11 +17,9 @@ it.each([
   ["export", (bucket: object) => ({ export: bucket })],
   ["resumeFrom", (bucket: object) => ({ resumeFrom: bucket })],
   ["volumes.in", (bucket: object) => ({ volumes: { in: bucket } })],
-])("%s has S3's settings, only for S3, and only from format 6", (path, use) => {
+])("%s has S3's settings, only for S3", (path, use) => {
   const spec = toSpec(use({ url: "s3://b", ...settings }));
   expect(listStorage(spec)).toMatchObject([settings]);
-  expect(formatFaults({ mesh: { format: 5 } } as never, spec)).toMatchObject([{ path: "region" }]);
-  expect(formatFaults({ mesh: { format: 6 } } as never, spec)).toEqual([]);
   for (const wrong of [
     { url: "gs://b", region: "eu" },
     { url: "s3://b", region: "other.example/" },
