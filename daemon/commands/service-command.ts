@@ -1,19 +1,19 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { rmSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 import { Command } from "commander";
 import { inOneLine } from "../../model/node/finding.ts";
 import { findUser, type User } from "../executor/run-as.ts";
-import { readClientContext, writeClientContext } from "../security/credentials-store.ts";
+import { readClientContext } from "../security/credentials-store.ts";
 import { parseJoinToken } from "../security/join-token.ts";
 import { DataFolder, SetupError } from "../setup/data-folder.ts";
 import { adviceToJoin, installerOf } from "../setup/installer-endpoint.ts";
 import { newJoinToken } from "../setup/new-token.ts";
-import { bringUp, type BroughtUp } from "../setup/service/bring-up.ts";
+import { bringUp, isStopped, putInUse, type BroughtUp } from "../setup/service/bring-up.ts";
 import { Installation } from "../setup/service/installation.ts";
 import { problemsOf } from "../setup/service/machine-check.ts";
+import { runAsNode } from "../setup/service/node-client.ts";
+import { requireRollingUpgrade } from "../setup/service/rolling-guard.ts";
 import type { Service } from "../setup/service/service.ts";
 import { setUpNode } from "../setup/service/set-up-node.ts";
 import { Supervisor } from "../setup/service/supervisor.ts";
@@ -42,8 +42,6 @@ const NO_PACKAGES = [
 ] as const;
 const ADD_REPOSITORIES = ["--add-repositories", "add EPEL or SPAL if those packages need it"] as const;
 const HTTP_PORT = 7481;
-/** The daemons that are asked to remove this node. One is enough. */
-const ADDRESSES_MAX = 16;
 
 /** `gpumeshd service`: this machine's node as a service. `install.sh` calls it once the programs are in place. */
 export function serviceCommand(): Command {
@@ -135,6 +133,7 @@ async function setUp(command: Command, token: string | null, user: User): Promis
   if (existing === null) await checkMachine(folder, command.opts<NodeOptions>().scratch);
   const config = await configOf(command, existing, parsed?.token.address ?? null);
   const service = serviceFor(installation, folder);
+  if (existing !== null) await requireRollingUpgrade({ installation, service, folder, version });
   await loadLateModules();
   const addsRepositories = command.getOptionValue("addRepositories") === true;
   if (command.getOptionValue("packages") === true) await installPackages({ addsRepositories, say });
@@ -168,12 +167,17 @@ async function upgrade({ data }: { readonly data?: string }, contextDir: string)
       `${folder.path} contains no node. Create a node with init or join, or give an existing data folder with --data`,
     );
   const service = serviceFor(installation, folder);
+  const node = { installation, service, folder, version };
+  await requireRollingUpgrade(node);
   // A node that was set up by hand becomes like all others.
   if (known === null && config.httpPort === undefined)
     await folder.writeConfig({ ...config, httpPort: HTTP_PORT });
   // If this version cannot be loaded here, the old one runs on.
   await loadLateModules();
-  const done = await bringUp({ installation, service, folder, version });
+  const before = installation.version();
+  const isRepair = before === version || (before === null && known !== null);
+  // The other machines may still have a version that must not meet this one.
+  const done = !isRepair && (await isStopped(node)) ? await putInUse(node) : await bringUp(node);
   installation.writeNode(known ?? { data: folder.path, contextDir });
   say(summary(done, config.name, config.advertise, service));
 }
@@ -229,23 +233,14 @@ async function uninstall({ purge, force }: UninstallOptions): Promise<void> {
 async function leaveMesh(installation: Installation, folder: DataFolder): Promise<void> {
   const members = folder.readDirectory()?.members() ?? [];
   if (folder.readConfig() === null || members.length < 2) return;
-  const { config, credentials } = await readOwnDaemon(folder);
-  const { name, meshId } = config;
-  // The node asks with its own certificate. Its daemon ends when it is removed, so it asks the others.
-  const context = join(folder.path, "leaving");
+  const { name } = (await readOwnDaemon(folder)).config;
+  // Its daemon ends when it is removed, so the node asks the others.
   const others = members.filter((member) => member.name !== name && member.address !== "");
-  const addresses = others.map(({ address }) => address).slice(0, ADDRESSES_MAX);
-  await writeClientContext(context, { credentials, meshId, addresses });
-  const words = ["--context", context, "node", "remove", name];
-  const leaving = spawn(installation.client, words, { stdio: ["ignore", "ignore", "pipe"] });
-  let told = "";
-  leaving.stderr.setEncoding("utf8").on("data", (text: string) => {
-    told += text;
-    process.stderr.write(text);
-  });
-  const [code] = (await once(leaving, "close")) as [number | null];
-  rmSync(context, { recursive: true, force: true });
-  if (code !== 0 && !/was removed from this mesh|there is no node/.test(told))
+  const addresses = others.map(({ address }) => address);
+  const onStderr = (text: string): void => void process.stderr.write(text);
+  const asking = { client: installation.clientOf(), folder, addresses, onStderr };
+  const { code, stderr } = await runAsNode(asking, ["node", "remove", name]);
+  if (code !== 0 && !/was removed from this mesh|there is no node/.test(stderr))
     throw new SetupError(
       `${name} could not be removed from the mesh, so nothing was changed. To uninstall it anyway, add --force`,
     );
@@ -265,6 +260,7 @@ function summary(done: BroughtUp, name: string, address: string, service: Servic
     "ran already": `${name} (${address}) runs ${version} already.`,
     started: `${name} (${address}) is ready.`,
     upgraded: `${name} (${address}) now runs ${version}.`,
+    "left stopped": `${name} (${address}) now has ${version}, and its daemon stays stopped. If you upgrade with all daemons stopped, first upgrade the other machines.\nStart it with \`sudo gpumeshd service start\`.`,
   }[done];
   return `${what} Its log: ${service.logCommand}${service.atBoot === null ? "" : `\n${service.atBoot}`}`;
 }

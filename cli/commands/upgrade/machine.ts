@@ -8,6 +8,7 @@ const INSTALLED = "/opt/gpumesh/current";
 const NOT_INSTALLED = 99;
 const LOOK = `[ -x ${INSTALLED}/bin/gpumeshd ] && exec ${INSTALLED}/bin/gpumeshd service show; uname -m; exit ${NOT_INSTALLED}`;
 const OUTPUT_CHARACTERS_MAX = 65_536;
+const NODES_AT_ONCE = 16;
 
 const installed = z.object({
   /** Its version and the start of its digest, e.g. `0.3.0-1f2e3d4c5b6a`. */
@@ -43,6 +44,21 @@ export async function lookAt(mesh: Mesh, node: string): Promise<Look> {
   } catch (error) {
     return { kind: "unknown", why: errorMessage(error) };
   }
+}
+
+/** Asks several nodes at a time, and returns the answers by node. */
+export async function onEachNode<Answer>(
+  nodes: readonly string[],
+  ask: (node: string) => Promise<Answer>,
+): Promise<ReadonlyMap<string, Answer>> {
+  const answers = new Map<string, Answer>();
+  const waiting = [...nodes];
+  const askNext = async (): Promise<void> => {
+    for (let name = waiting.pop(); name !== undefined; name = waiting.pop())
+      answers.set(name, await ask(name));
+  };
+  await Promise.all(Array.from({ length: NODES_AT_ONCE }, askNext));
+  return answers;
 }
 
 /** The digest of all files of the build that a node runs. */
@@ -97,7 +113,8 @@ function fetchLine({ url, pin }: Source["installer"]): string {
   );
 }
 
-async function outputOnNode(
+/** The output of a command line on a node. Throws with what went wrong there. */
+export async function outputOnNode(
   mesh: Mesh,
   node: string,
   commandLine: string,

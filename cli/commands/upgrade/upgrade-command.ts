@@ -15,6 +15,7 @@ export function addUpgradeCommand(group: Command, bind: Bind): void {
       "leave this node on its version, so that you can still roll back; may be repeated",
       collect,
     );
+  command.addOption(command.createOption("--for-installer").hideHelp());
   bind<UpgradeOptions>(command, async (...typed) => {
     const { upgradeMesh } = await import("./upgrade-mesh.ts");
     return upgradeMesh(...typed);

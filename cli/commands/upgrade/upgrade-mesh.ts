@@ -3,20 +3,21 @@ import { basename } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorMessage } from "../../../runtime/errors.ts";
 import { unknownName } from "../../../jobfile/nearest-name.ts";
+import { compareWithLastRelease, describeObstacle } from "../../../migration/rolling.ts";
 import { note, present, print, withMesh, type Cli, type GlobalOptions } from "../../cli.ts";
 import type { Mesh } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { span } from "../../output/times.ts";
 import { visibleLines } from "../../output/visible.ts";
-import { digestOn, install, installArchive, lookAt, type Look } from "./machine.ts";
+import { digestOn, install, installArchive, lookAt, onEachNode } from "./machine.ts";
 import { watchInterruptions } from "./interruptions.ts";
 import { planUpgrade, versionOf, type Machine, type Plan, type UpgradeAction } from "./plan.ts";
+import { findRollingObstacle } from "./rolling-obstacle.ts";
 
 /** For a machine to load the new version, and for its installer to put the old one back. A busy machine is slow. */
 const AWAY_S_MAX = 300;
 const BACK_MS_MAX = 60_000;
 const LOOK_INTERVAL_MS = 500;
-const LOOKS_AT_ONCE = 16;
 /** A node renews its lease each second. */
 const SILENT_MS_MAX = 3_000;
 /** A voter that lacks no more of the log than this will have it in a moment. */
@@ -25,6 +26,8 @@ const BEHIND_MAX = 1_000;
 export interface UpgradeOptions {
   readonly from?: readonly string[];
   readonly except?: readonly string[];
+  /** Only prints why the installer must not replace a running daemon, or nothing. */
+  readonly forInstaller?: true;
 }
 
 /** Goes through the machines of a mesh. Returns the exit code. */
@@ -33,6 +36,11 @@ export async function upgradeMesh(
   options: GlobalOptions & UpgradeOptions,
   archives: readonly string[],
 ): Promise<number> {
+  if (options.forInstaller) {
+    const obstacle = await withMesh(cli, options, (mesh) => findRollingObstacle(mesh, true));
+    if (obstacle !== null) await print(cli, `${describeObstacle(obstacle)}\n`);
+    return EXIT.ok;
+  }
   const wanted = archives.map(archiveOf);
   const from = options.from ?? [];
   if (from.length > 0 && wanted.length > 0)
@@ -54,6 +62,8 @@ export async function upgradeMesh(
 interface Archive {
   readonly path: string;
   readonly arch: string;
+  /** Empty if the name of the file has none. */
+  readonly version: string;
 }
 
 function archiveOf(path: string): Archive {
@@ -64,18 +74,13 @@ function archiveOf(path: string): Archive {
       EXIT.usage,
     );
   if (!existsSync(path)) throw new CliError(`there is no file ${path}`, EXIT.usage);
-  return { path, arch };
+  return { path, arch, version: /^gpumesh-(.*)-linux-/.exec(basename(path))?.[1] ?? "" };
 }
 
 async function lookAtAll(mesh: Mesh): Promise<readonly Machine[]> {
   const nodes = await mesh.nodes();
-  const looks = new Map<string, Look>();
-  const waiting = nodes.filter(({ state }) => state !== "lost").map(({ name }) => name);
-  const lookAtNext = async (): Promise<void> => {
-    for (let name = waiting.pop(); name !== undefined; name = waiting.pop())
-      looks.set(name, await lookAt(mesh, name));
-  };
-  await Promise.all(Array.from({ length: LOOKS_AT_ONCE }, lookAtNext));
+  const present = nodes.filter(({ state }) => state !== "lost").map(({ name }) => name);
+  const looks = await onEachNode(present, (name) => lookAt(mesh, name));
   return nodes.map(({ name, state, raftRole, leader }) => {
     const look = looks.get(name) ?? { kind: "unknown", why: "it is lost" };
     return { name, state, raftRole, leader, look };
@@ -120,11 +125,13 @@ export class Upgrade {
     try {
       const { except = [] } = this.#options;
       const included = machines.filter(({ name }) => !except.includes(name));
+      await this.#requireRolling(archives.map(({ version }) => version));
       const first: string[] = [];
       for (const archive of archives) first.push(await this.#putIn(archive, included));
       const known = first.length === 0 ? machines : await lookAtAll(this.#mesh);
       const plan = planUpgrade(known, first.length === 0 ? from : first, except);
       if (plan.kind === "unclear") throw new CliError(plan.why, EXIT.failed);
+      if (first.length === 0) await this.#requireRolling([plan.version]);
       const fallback = plan.steps.find(({ kind }) => kind === "excepted")?.name;
       await this.#carryOut(plan, first);
       if (fallback !== undefined)
@@ -140,6 +147,13 @@ export class Upgrade {
       ({ result }) => result === "runs it already" || result === "upgraded" || result === "excepted",
     );
     return isDone ? EXIT.ok : this.#isStopping ? EXIT.interrupted : EXIT.failed;
+  }
+
+  /** A rollback, or an upgrade up to the last release, needs no check. */
+  async #requireRolling(versions: readonly string[]): Promise<void> {
+    if (!versions.some((version) => compareWithLastRelease(version) > 0)) return;
+    const obstacle = await findRollingObstacle(this.#mesh);
+    if (obstacle !== null) throw new CliError(describeObstacle(obstacle), EXIT.failed);
   }
 
   /** Puts an archive in on the first machine that can run it, and returns the machine's name. */

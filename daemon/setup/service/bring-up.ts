@@ -21,7 +21,7 @@ export interface BringUpOptions {
   readonly version: string;
 }
 
-export type BroughtUp = "ran already" | "started" | "upgraded";
+export type BroughtUp = "ran already" | "started" | "upgraded" | "left stopped";
 
 /**
  * Has the service run this version of the daemon, and resolves once it serves. It takes over a daemon that was started by
@@ -55,6 +55,19 @@ export async function bringUp(options: BringUpOptions): Promise<BroughtUp> {
   }
   installation.removeOtherVersions();
   return before === null || before === version ? "started" : "upgraded";
+}
+
+/** Whether no daemon runs, and the service does not try to start one. */
+export async function isStopped({ service, folder }: BringUpOptions): Promise<boolean> {
+  return daemonOf(folder) === null && (await service.state()).kind !== "running";
+}
+
+/** Puts this version in use on a node that `isStopped`, and starts nothing. */
+export async function putInUse({ installation, service, version }: BringUpOptions): Promise<BroughtUp> {
+  await service.install();
+  await installation.use(version);
+  installation.removeOtherVersions();
+  return "left stopped";
 }
 
 async function switchTo(version: string, options: BringUpOptions): Promise<void> {

@@ -46,8 +46,8 @@ export class Installation {
     return join(this.#current, "bin/gpumeshd");
   }
 
-  get client(): string {
-    return join(this.#current, "bin/gpumesh");
+  clientOf(version = CURRENT): string {
+    return join(this.#folder, version, "bin/gpumesh");
   }
 
   /** For compiled code, so that none of it is left elsewhere. */
