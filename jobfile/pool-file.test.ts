@@ -23,7 +23,7 @@ it("reads a pool's settings for jobs, also from a file saved on Windows", () => 
   });
 });
 
-it("adds nothing for a file that a mesh of an older format can take", () => {
+it("adds nothing to an empty file", () => {
   expect(parsePoolFile("{}")).toEqual({ kind: "pool", setupTask: null, healthChecks: [] });
 });
 

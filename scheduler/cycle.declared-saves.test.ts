@@ -1,9 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { FairPool, MINUTE_MS, ON_NOTICE, ON_TIMER, ONLY_DIRECTORY } from "./cycle.fair-pool.fixture.ts";
-import { plan } from "./cycle.fixture.ts";
 import { checkpointStatus } from "./explain/checkpoint-status.ts";
 import { describeFairPreemption } from "./explain/fair-preemption.ts";
-import { FORMAT } from "../model/format.ts";
 import { SBATCH_SIGNAL_START } from "../model/job/saves-on-notice.ts";
 import { chooseCheckpoint } from "../state/resume-choice.ts";
 import { backfillsFor, mayBackfill, whyNeverPreempted } from "../state/protection.ts";
@@ -15,8 +13,8 @@ const SBATCH_SIGNAL = { ...ON_NOTICE, onPreempt: `${SBATCH_SIGNAL_START}USR1@90`
 const SEES_ALL = { showsWorkspace: () => true, showsUsageOf: () => true } as never;
 
 /** A short job has waited for two hours, for which the rule could preempt `victim`. */
-function contest(rule: "fairShare" | "longJob", spec: object, format = FORMAT) {
-  const pool = new FairPool(1, rule === "fairShare" ? 0 : null, format);
+function contest(rule: "fairShare" | "longJob", spec: object) {
+  const pool = new FairPool(1, rule === "fairShare" ? 0 : null);
   pool.runOn("dev1", "ada", 4);
   const victim = pool.runOn("dev1", "ada", 4, spec);
   const ask = () => pool.ask(rule === "fairShare" ? "bob" : "ada", 1, { maxRunSeconds: 300 });
@@ -32,20 +30,18 @@ function contest(rule: "fairShare" | "longJob", spec: object, format = FORMAT) {
 
 describe.each(["fairShare", "longJob"] as const)("the rule %s", (rule) => {
   it.each([
-    ["a directory", ONLY_DIRECTORY, FORMAT],
-    ["a directory, while older nodes remain", ONLY_DIRECTORY, 7],
-    ["sbatch --signal", SBATCH_SIGNAL, FORMAT],
-  ])("spares a job that has only %s, and says so", (_, spec, format) => {
-    const { pool, victim, job, note, why } = contest(rule, spec, format);
+    ["a directory", ONLY_DIRECTORY],
+    ["sbatch --signal", SBATCH_SIGNAL],
+  ])("spares a job that has only %s, and says so", (_, spec) => {
+    const { pool, victim, job, note, why } = contest(rule, spec);
     pool.save(victim, GUESS);
     note({});
     pool.after(0);
     expect(pool.stops).toEqual([]);
     expect(why()).toContain("has not said that it resumes");
-    // The log of an older leader is applied as it was then.
     const victims = [{ job: victim, attempt: 1, ...(rule === "fairShare" && { rule }) }];
     const result = pool.apply({ kind: "makeRoom", at: pool.now, job, victims, room: [], freeAt: null });
-    expect(result.kind).toBe(format === 7 ? "applied" : "refused");
+    expect(result.kind).toBe("refused");
   });
 
   it("preempts that job once it marks, and counts the loss from the mark", () => {
@@ -188,19 +184,5 @@ describe("a reservation", () => {
     pool.after(0);
     expect(pool.stops).toEqual([`${job} for ${wide} by backfill`]);
     expect(chooseCheckpoint(pool.state, pool.job(job))?.name).toBe("marked");
-  });
-
-  it("spares an undeclared job that an older leader has started on it", () => {
-    const pool = new FairPool(1, 1_800, 7);
-    const { blocker, wide } = reserve(pool);
-    const declared = pool.ask("ada", 4, ON_TIMER);
-    const placements = plan(pool).filter((command) => command.kind === "placeGang");
-    const job = pool.ask("ada", 4, ONLY_DIRECTORY);
-    expect(placements).toMatchObject([{ job: declared, backfills: [{ job: wide }] }]);
-    for (const placement of placements) pool.must({ ...placement, job });
-    pool.prepare(job);
-    pool.finish(blocker);
-    pool.after(1);
-    expect([pool.where(job), pool.stops]).toEqual(["dev1", []]);
   });
 });

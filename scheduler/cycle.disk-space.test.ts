@@ -42,8 +42,8 @@ class Pool extends FairPool {
   }
 }
 
-function withNeighbour(nodes: number, disk: "crowded" | "small", format?: number) {
-  const pool = new Pool(nodes, null, format);
+function withNeighbour(nodes: number, disk: "crowded" | "small") {
+  const pool = new Pool(nodes, null);
   const neighbour = pool.runOn("dev1", "bob", 1);
   pool.disks.set("dev1", disk);
   return { pool, neighbour };
@@ -101,14 +101,6 @@ describe("a job that a node has refused for space", () => {
     pool.disks.set("dev1", "small");
     pool.after(0);
     expect(pool.where(job)).toBe("failed");
-  });
-
-  it("avoids nothing until all nodes are upgraded", () => {
-    const { pool } = withNeighbour(2, "crowded", 8);
-    const job = pool.ask("alice", 1);
-    pool.after(0);
-    expect(new Set(pool.job(job).history.flatMap(({ nodes }) => nodes))).toEqual(new Set(["dev1"]));
-    expect(pool.job(job).attempts).toBeGreaterThan(1);
   });
 
   it.each([

@@ -1,6 +1,5 @@
 import { gpus, plan } from "./cycle.fixture.ts";
 import type { Preempt } from "../model/command.ts";
-import { FORMAT } from "../model/format.ts";
 import { poolId, type JobId } from "../model/ids.ts";
 import type { CheckpointRecord } from "../model/job/checkpoint.ts";
 import type { JobSpec } from "../model/job/job.ts";
@@ -17,9 +16,9 @@ export class FairPool extends TestCluster {
   readonly stops: string[] = [];
 
   /** @param minRunSeconds null leaves the switch off */
-  constructor(nodes: number, minRunSeconds: number | null = 1_800, format = FORMAT) {
+  constructor(nodes: number, minRunSeconds: number | null = 1_800) {
     super();
-    for (let number = 1; number <= nodes; number++) this.register(`dev${number}`, { format });
+    for (let number = 1; number <= nodes; number++) this.register(`dev${number}`);
     if (minRunSeconds !== null) this.switchOn(minRunSeconds);
   }
 

@@ -105,14 +105,11 @@ it("says that only the victims together cost their user too much", () => {
   );
 });
 
-it.each([
-  [8, "bob holds too many GPUs"],
-  [7, "until all nodes are upgraded"],
-])("says why a short job is no exception, in format %i", (format, reason) => {
-  const pool = new FairPool(4, 1_800, format);
+it("says why a short job is no exception", () => {
+  const pool = new FairPool(4);
   pool.runOn("dev1 dev2 dev3", "ada", 8, ON_NOTICE);
   pool.runOn("dev4", "bob", 8);
-  expect(why(pool, pool.ask("bob", 1, { maxRunSeconds: 300 }))).toContain(reason);
+  expect(why(pool, pool.ask("bob", 1, { maxRunSeconds: 300 }))).toContain("bob holds too many GPUs");
 });
 
 it.each([1_800, null])("blames jobs of lower priority only once they rank ahead", (minRunSeconds) => {

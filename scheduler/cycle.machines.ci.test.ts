@@ -1,6 +1,5 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { FORMAT } from "../model/format.ts";
 import { explainStays } from "./autoscale/stays.ts";
 import { cycle, nextDue } from "./cycle.ts";
 import { explainWait } from "./explain/wait.ts";
@@ -17,9 +16,9 @@ const gpus = poolId("gpus");
 
 /** A mesh of one node without GPUs, with a pool that makes machines of 8 GPUs. */
 class Cloud extends TestCluster {
-  constructor(plan: Partial<PoolPlan> = {}, format = FORMAT) {
+  constructor(plan: Partial<PoolPlan> = {}) {
     super();
-    this.register("dev1", { gpus: 0, format });
+    this.register("dev1", { gpus: 0 });
     this.must({ kind: "createPool", at: this.now, requestId: "create", plan: testPlan(plan) });
   }
 
@@ -209,7 +208,7 @@ describe("a pool", () => {
     expect(until - since).toBeLessThan(310_000);
   });
 
-  it("before format 3, learns from a machine that has less than it should, and makes no more in vain", () => {
+  it("learns from a machine that has less than it should, and makes no more in vain", () => {
     const cloud = new Cloud();
     const job = cloud.gang(1);
     cloud.settle();
@@ -343,7 +342,7 @@ describe("a pool whose machines fail", () => {
   }
 
   it("gives a machine time for its GPUs, whose services may start after the daemon", () => {
-    const cloud = new Cloud({}, 3);
+    const cloud = new Cloud();
     const job = cloud.gang(1);
     cloud.settle();
     cloud.provide(0);
@@ -356,7 +355,7 @@ describe("a pool whose machines fail", () => {
   });
 
   it.each(Object.entries(boots))("stops after three rounds, says '%s', and can be resumed", (cause, boot) => {
-    const cloud = new Cloud({}, 3);
+    const cloud = new Cloud();
     const job = cloud.gang(2);
     expect(ordered(cloud, boot)).toBe(6);
     expect(cloud.machines).toEqual([]);
@@ -368,7 +367,7 @@ describe("a pool whose machines fail", () => {
   });
 
   it.each(Object.entries(boots))("stops replacing its fewest after '%s'", (_, boot) => {
-    expect(ordered(new Cloud({ dedicated: { least: 1, most: 1 } }, 3), boot)).toBe(3);
+    expect(ordered(new Cloud({ dedicated: { least: 1, most: 1 } }), boot)).toBe(3);
   });
 
   describe("because their container engine does not answer", () => {
@@ -401,7 +400,7 @@ describe("a pool whose machines fail", () => {
     }
 
     it.each([15, 300, 600])("stops after three machines, with %i s of idle time", (idleSeconds) => {
-      const cloud = new Cloud({ idleSeconds }, 7);
+      const cloud = new Cloud({ idleSeconds });
       expect(refuseFor(cloud, [submit(cloud)], 10_000)).toBe(3);
       expect(cloud.machines).toEqual([]);
     });
@@ -409,7 +408,7 @@ describe("a pool whose machines fail", () => {
     it.each([[[1, 1]], [[1, 1, 1, 1]], [[2]], [[4]], [[1, 3]]])(
       "keeps none for jobs of %j nodes",
       (sizes) => {
-        const cloud = new Cloud({ idleSeconds: 300 }, 7);
+        const cloud = new Cloud({ idleSeconds: 300 });
         const jobs = sizes.map((nodeCount) => submit(cloud, nodeCount));
         expect(refuseFor(cloud, jobs, 10_000)).toBeLessThanOrEqual(12);
         expect(cloud.machines).toEqual([]);
@@ -417,7 +416,7 @@ describe("a pool whose machines fail", () => {
     );
 
     it("keeps none that was ordered for a cancelled job", () => {
-      const cloud = new Cloud({ idleSeconds: 300 }, 7);
+      const cloud = new Cloud({ idleSeconds: 300 });
       const first = submit(cloud);
       refuseFor(cloud, [first], 60);
       cloud.cancel(first);
@@ -426,14 +425,14 @@ describe("a pool whose machines fail", () => {
     });
 
     it("keeps none that was ordered for its minimum", () => {
-      const cloud = new Cloud({ dedicated: { least: 1, most: 1 } }, 7);
+      const cloud = new Cloud({ dedicated: { least: 1, most: 1 } });
       refuseFor(cloud, [], 60);
       expect(refuseFor(cloud, [submit(cloud)], 10_000)).toBe(2);
       expect(cloud.machines).toEqual([]);
     });
 
     it("proves one whose engine only starts late", () => {
-      const cloud = new Cloud({ idleSeconds: 300 }, 7);
+      const cloud = new Cloud({ idleSeconds: 300 });
       const job = submit(cloud);
       refuseFor(cloud, [job], 120);
       refuseFor(cloud, [], 120);
@@ -443,7 +442,7 @@ describe("a pool whose machines fail", () => {
     });
 
     it("gives up a proven one above its minimum", () => {
-      const cloud = new Cloud({ idleSeconds: 3_600 }, 7);
+      const cloud = new Cloud({ idleSeconds: 3_600 });
       const plain = cloud.gang(1);
       refuseFor(cloud, [], 700);
       cloud.cancel(plain);
@@ -454,7 +453,7 @@ describe("a pool whose machines fail", () => {
     });
 
     it("proves one whose job was held after a short outage", () => {
-      const cloud = new Cloud({ idleSeconds: 3_600 }, 7);
+      const cloud = new Cloud({ idleSeconds: 3_600 });
       const job = submit(cloud);
       refuseFor(cloud, [job], 80);
       cloud.must({
@@ -470,7 +469,7 @@ describe("a pool whose machines fail", () => {
     });
 
     it("forgets a short outage", () => {
-      const cloud = new Cloud({ dedicated: { least: 1, most: 1 } }, 7);
+      const cloud = new Cloud({ dedicated: { least: 1, most: 1 } });
       const first = submit(cloud);
       refuseFor(cloud, [first], 80);
       cloud.cancel(first);
@@ -481,7 +480,7 @@ describe("a pool whose machines fail", () => {
     });
 
     it("keeps a proven one of its minimum, and warns until a job starts there", () => {
-      const cloud = new Cloud({ dedicated: { least: 1, most: 1 } }, 7);
+      const cloud = new Cloud({ dedicated: { least: 1, most: 1 } });
       const warnings = () => [...explainStays(cloud.state, cloud.now).values()];
       refuseFor(cloud, [], 700);
       const job = submit(cloud);
@@ -500,16 +499,16 @@ describe("a pool whose machines fail", () => {
     ["container", "apt-get install docker.io", { container: { image: "train" } }],
     ["nfs", "dnf install nfs-utils", { volumes: [{ path: "in", kind: "nfs", source: "server:/" }] }],
   ] as const)("for lack of the tool for '%s'", (kind, missing, needs) => {
-    function start(format: number, plan: Partial<PoolPlan> = {}) {
-      const cloud = new Cloud(plan, format);
+    function start(plan: Partial<PoolPlan> = {}) {
+      const cloud = new Cloud(plan);
       const job = cloud.submit({ pool: gpus, nodeCount: 2, ...needs });
       const boot = (_: Cloud, name: NodeId) =>
-        cloud.register(name, { pool: "gpus", format, volumes: [{ kind, missing }] });
+        cloud.register(name, { pool: "gpus", volumes: [{ kind, missing }] });
       return { cloud, job, boot, count: ordered(cloud, boot) };
     }
 
     it("rents two gangs, names the cure, and tries again when it is resumed", () => {
-      const { cloud, job, boot, count } = start(7);
+      const { cloud, job, boot, count } = start();
       expect(count).toBe(4);
       expect(cloud.machines).toEqual([]);
       expect(cloud.why(job)).toContain(missing);
@@ -521,7 +520,7 @@ describe("a pool whose machines fail", () => {
     });
 
     it.each([1, 4])("replaces a single such machine for a gang of %i", (nodeCount) => {
-      const cloud = new Cloud({ dedicated: { least: 0, most: 8 } }, 7);
+      const cloud = new Cloud({ dedicated: { least: 0, most: 8 } });
       const job = cloud.submit({ pool: gpus, nodeCount, ...needs });
       let boots = 0;
       ordered(cloud, (_, name) =>
@@ -531,7 +530,7 @@ describe("a pool whose machines fail", () => {
     });
 
     it("takes no proven machine as a sign that new ones have the tool", () => {
-      const cloud = new Cloud({ dedicated: { least: 0, most: 8 } }, 7);
+      const cloud = new Cloud({ dedicated: { least: 0, most: 8 } });
       cloud.gang(1);
       ordered(cloud, (_, name) => cloud.register(name, { pool: "gpus" }));
       cloud.submit({ pool: gpus, nodeCount: 2, ...needs });
@@ -542,11 +541,11 @@ describe("a pool whose machines fail", () => {
 
     it("tries each choice once", () => {
       const choices = ["a", "b"].map((name) => ({ name, machine: {}, options: {} }));
-      expect(start(7, { choices }).count).toBe(8);
+      expect(start({ choices }).count).toBe(8);
     });
 
     it("still rents for other jobs, whose success changes nothing", () => {
-      const { cloud, boot } = start(7);
+      const { cloud, boot } = start();
       const other = cloud.submit({ pool: gpus, nodeCount: 2 });
       expect(ordered(cloud, boot)).toBe(6);
       cloud.finish(other);
@@ -554,7 +553,7 @@ describe("a pool whose machines fail", () => {
     });
 
     it("rents again after a whole gang has met one outage of a mirror", () => {
-      const cloud = new Cloud({}, 7);
+      const cloud = new Cloud();
       const job = cloud.submit({ pool: gpus, nodeCount: 2, ...needs });
       let boots = 0;
       ordered(cloud, (_, name) =>
@@ -564,21 +563,15 @@ describe("a pool whose machines fail", () => {
     });
 
     it("rents for the job again once a machine has the tool", () => {
-      const { cloud, job } = start(7);
+      const { cloud, job } = start();
       cloud.gang(1);
       ordered(cloud, (_, name) => cloud.register(name, { pool: "gpus" }));
       expect(cloud.job(job).state.kind).toBe("starting");
     });
-
-    it("stops after three rounds before format 7", () => {
-      const { cloud, job, count } = start(6);
-      expect(count).toBe(6);
-      expect(cloud.why(job)).toContain(missing);
-    });
   });
 
   it("stops if healthy machines never suit their job", () => {
-    const cloud = new Cloud({}, 3);
+    const cloud = new Cloud();
     const job = cloud.gang(1);
     expect(
       ordered(cloud, (_, name) => cloud.register(name, { ...hardware, foreign: [0] })),
@@ -587,7 +580,7 @@ describe("a pool whose machines fail", () => {
   });
 
   it("backs off after one machine without a driver, and forgets it once a job has run", () => {
-    const cloud = new Cloud({}, 3);
+    const cloud = new Cloud();
     const job = cloud.gang(1);
     cloud.settle();
     cloud.provide(0);

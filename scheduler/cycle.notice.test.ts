@@ -6,9 +6,9 @@ import { formatInstant } from "../model/text/instant.ts";
 import { NOTICE_MS } from "../model/job/job.ts";
 import { TestCluster } from "../state/testing/cluster.fixture.ts";
 
-function cluster(format: number): TestCluster {
+function cluster(): TestCluster {
   const made = new TestCluster();
-  made.register("dev1", { format });
+  made.register("dev1");
   return made;
 }
 
@@ -21,7 +21,7 @@ function goOn(on: TestCluster): readonly Command[] {
 }
 
 it("a job gets its notice early enough to save its work by its deadline, even if another job reaches its limit first", () => {
-  const c = cluster(2);
+  const c = cluster();
   const deadline = c.now + 3_600_000;
   const limited = c.submit({ maxRunSeconds: 3_580 });
   const due = c.submit({ deadline });
@@ -44,7 +44,7 @@ it("a job gets its notice early enough to save its work by its deadline, even if
 });
 
 it("a job has as long to save its work as it asks for", () => {
-  const c = cluster(2);
+  const c = cluster();
   const deadline = c.now + 3_600_000;
   const job = c.submit({ deadline, stopGrace: "2m" });
   c.run(job, "dev1");
@@ -53,19 +53,10 @@ it("a job has as long to save its work as it asks for", () => {
 });
 
 it("a job that starts just before its deadline may run for half of the time left", () => {
-  const c = cluster(2);
+  const c = cluster();
   const deadline = c.now + 20_000;
   c.run(c.submit({ deadline }), "dev1");
   const [end] = goOn(c);
   expect(deadline - (end?.at ?? 0)).toBeGreaterThan(9_000);
   expect(deadline - (end?.at ?? 0)).toBeLessThanOrEqual(10_000);
-});
-
-it("no job gets notice of its deadline before all nodes understand that", () => {
-  const c = cluster(1);
-  const deadline = c.now + 3_600_000;
-  const job = c.submit({ deadline });
-  c.run(job, "dev1");
-  expect(goOn(c)).toEqual([{ kind: "endOverdue", at: deadline, job, attempt: 1 }]);
-  expect(c.job(job).state).not.toHaveProperty("graceMs");
 });

@@ -1,6 +1,5 @@
 import { describe, expect, it } from "vitest";
 import { FairPool, MINUTE_MS, ON_NOTICE } from "./cycle.fair-pool.fixture.ts";
-import { FORMAT } from "../model/format.ts";
 import { poolId } from "../model/ids.ts";
 import type { JobRecord } from "../model/job/job.ts";
 import { DETACHED_SHELL_START } from "../model/job/preemption.ts";
@@ -9,8 +8,8 @@ import { testExit } from "../state/testing/cluster.fixture.ts";
 import { testPlan } from "../state/testing/machines.fixture.ts";
 
 /** Job 2 of ada could make way for job 3 of bob. */
-function contest(spec = {}, waiting = {}, minRunSeconds = 0, format = FORMAT) {
-  const pool = new FairPool(1, minRunSeconds, format);
+function contest(spec = {}, waiting = {}, minRunSeconds = 0) {
+  const pool = new FairPool(1, minRunSeconds);
   pool.runOn("dev1", "ada", 4);
   const victim = pool.runOn("dev1", "ada", 4, { ...ON_NOTICE, ...spec });
   const job = pool.ask("bob", 1, waiting);
@@ -86,24 +85,6 @@ describe("a job is not preempted", () => {
     );
     expect(mayBackfill(pool.state, pool.job(victim), pool.now)).toBe(false);
   });
-
-  it.each([
-    [ON_NOTICE, 0, /no work was lost, if its checkpoint of under 1 MB is a whole save$/, false],
-    [ON_NOTICE, 143, /of work was not saved, if/, true],
-    [{ checkpoint: undefined }, 0, /no work was lost$/, false],
-    [{ checkpoint: undefined }, 143, /of work was not saved$/, true],
-  ])(
-    "again in format 7, if its save was small or unseen and the signal killed it: %j, %i",
-    (spec, code, loss, isSpared) => {
-      const { pool, victim } = contest(spec, {}, 0, 7);
-      pool.after(2, "stay");
-      if (spec.checkpoint !== undefined)
-        pool.save(victim, { savedBytes: 100, snapshot: { generation: 1, kind: "quiet" } });
-      pool.must(pool.report(victim, "dev1", { kind: "stopped", exits: [testExit(code, "stopped")] }));
-      expect(pool.job(victim).state).toMatchObject({ because: expect.stringMatching(loss) });
-      expect(mayBackfill(pool.state, pool.job(victim), pool.now)).toBe(!isSpared);
-    },
-  );
 
   it("on shared storage with less stated loss than the time since its named file", () => {
     const { pool, victim } = contest({ checkpoint: undefined, savesOnNotice: undefined });

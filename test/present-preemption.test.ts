@@ -116,17 +116,14 @@ it("metrics count a preemption and the work since the last mark, also after the 
   expect(readMetrics(pool, "priority")).toEqual([0, 0]);
 });
 
-it.each([
-  [8, [1, 80]],
-  [7, [0, 0]],
-])("in format %i, a preempted job that saves nothing counts as %j", (format, counted) => {
-  const pool = new FairPool(1, null, format);
+it("a preempted job that saves nothing counts with all its work", () => {
+  const pool = new FairPool(1, null);
   pool.runOn("dev1", "ada", 8);
   pool.after(10);
   pool.ask("bob", 1, { priority: "high" });
   pool.after(0);
   expect(pool.stops).toHaveLength(1);
-  expect(readMetrics(pool, "priority")).toEqual(counted);
+  expect(readMetrics(pool, "priority")).toEqual([1, 80]);
 });
 
 it("saved work counts as lost once the job has begun from scratch", () => {

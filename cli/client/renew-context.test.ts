@@ -31,7 +31,7 @@ beforeEach(async () => {
   mesh = await makeTestMesh(new Date(Date.now() + 30 * MINUTE_MS));
   asked = [];
   const renewed = await mesh.renewed();
-  answer = (_, callback) => callback(null, { certificate: renewed });
+  answer = (_, callback) => callback(null, { certificate: renewed, authorities: mesh.ca });
   const Renew: CertificatesHandlers["Renew"] = (call, callback) => {
     asked.push(call.request.certificate);
     answer(call, callback);
@@ -66,7 +66,7 @@ it("changes nothing and is no error when the mesh refuses or the folder cannot b
   await renewContext("/proc/self", context);
   answer = (_, callback) => callback(failure(status.UNIMPLEMENTED, "an old daemon"));
   await renewContext(folder, context);
-  answer = (_, callback) => callback(null, { certificate: mesh.daemon.certificate });
+  answer = (_, callback) => callback(null, { certificate: mesh.daemon.certificate, authorities: mesh.ca });
   await renewContext(folder, context);
   expect(asked).toHaveLength(2);
   expect(readFileSync(join(folder, "client.pem"), "utf8")).toBe(context.certificate);

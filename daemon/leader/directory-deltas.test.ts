@@ -37,17 +37,13 @@ function leaderOf(directory: Directory): DirectoryDeltas<Daemon> {
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-it("sends only the member that has joined, and everything to a daemon of an older version", () => {
+it("sends only the member that has joined", () => {
   const directory = new Directory("mesh", upTo(50));
   const deltas = leaderOf(directory);
-  const [present, older] = [new Daemon(), new Daemon()];
-  deltas.add(present, present);
-  deltas.add(older, null);
+  const daemon = new Daemon();
+  deltas.add(daemon, daemon);
   directory.replace(upTo(51));
-  expect([present.named, older.named]).toEqual([
-    [50, 1],
-    [50, 51],
-  ]);
+  expect(daemon.named).toEqual([50, 1]);
 });
 
 it("sends no member again after a change of leader", () => {

@@ -3,14 +3,13 @@ import type { PartActivity__Output as PartActivity } from "../../proto/gen/gpume
 import { TestCluster } from "../../state/testing/cluster.fixture.ts";
 import { findHangs } from "./hangs.ts";
 
-it.each<[number, Record<string, number>, number[]]>([
-  [3, { dev1: 5, dev2: 7 }, [7]],
-  [3, { dev1: 5, dev2: 0 }, []],
-  [3, { dev1: 5 }, []],
-  [2, { dev1: 5, dev2: 7 }, []],
-])("in format %i, nodes that are still since %j give the hangs %j, once", (format, still, expected) => {
+it.each<[Record<string, number>, number[]]>([
+  [{ dev1: 5, dev2: 7 }, [7]],
+  [{ dev1: 5, dev2: 0 }, []],
+  [{ dev1: 5 }, []],
+])("nodes that are still since %j give the hangs %j, once", (still, expected) => {
   const cluster = new TestCluster();
-  for (const name of ["dev1", "dev2"]) cluster.register(name, { format });
+  for (const name of ["dev1", "dev2"]) cluster.register(name);
   cluster.run(cluster.submit({ nodeCount: 2 }), "dev1", "dev2");
   const activityOf = (node: string) =>
     node in still ? ({ stillSinceMs: still[node] } as PartActivity) : null;

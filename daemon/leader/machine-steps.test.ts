@@ -1,6 +1,5 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { FORMAT } from "../../model/format.ts";
 import { cycle } from "../../scheduler/cycle.ts";
 import type { Command } from "../../model/command.ts";
 import { nodeId, poolId, type JobId } from "../../model/ids.ts";
@@ -208,10 +207,10 @@ it("leaks no machine and deletes none that is wanted, while the leader changes a
   expect(most).toBeGreaterThan(2);
 });
 
-function meshWithOrder(name: string, format = FORMAT): TestCluster {
+function meshWithOrder(name: string): TestCluster {
   const cluster = new TestCluster();
   const pool = poolId(name);
-  cluster.register("dev1", { gpus: 0, format });
+  cluster.register("dev1", { gpus: 0 });
   cluster.must({ kind: "createPool", at: cluster.now, requestId: "create", plan: testPlan({ pool }) });
   cluster.must({ kind: "askMachine", at: cluster.now, pool, spot: false });
   return cluster;
@@ -249,14 +248,14 @@ it("keeps a stopped machine only if it has the last copy of a data set", () => {
 });
 
 /** Two machines have the only copies of a data set. */
-function meshWithPair(format: number) {
-  const cluster = meshWithOrder("gpus", format);
+function meshWithPair() {
+  const cluster = meshWithOrder("gpus");
   const { now: at, state } = cluster;
   const pool = poolId("gpus");
   cluster.must({ kind: "askMachine", at, pool, spot: false });
   const nodes = [...state.cloud.machines.keys()];
   for (const machine of nodes) {
-    cluster.register(machine, { format, pool });
+    cluster.register(machine, { pool });
     cluster.must({ kind: "noteMachine", at, machine, is: "joined" });
   }
   const content = { id: "0".repeat(64), bytes: 1, files: 1, nodes };
@@ -279,17 +278,14 @@ it.each([
   ["deleting", false],
   ["missing", false],
 ] as const)("a stopped machine counts on the copy of one that is %s: %s", (other, isGivenUp) => {
-  const { first, proposeFor } = meshWithPair(5);
+  const { first, proposeFor } = meshWithPair();
   expect(proposeFor("stopped", other).some(({ machine }) => machine === first)).toBe(isGivenUp);
 });
 
-it.each([
-  [5, "applied"],
-  [6, "refused"],
-])("in format %i, a plan that counts on a holder which has gone since is %s", (format, outcome) => {
-  const { cluster, proposeFor } = meshWithPair(format);
+it("a plan that counts on a holder which has gone since is refused", () => {
+  const { cluster, proposeFor } = meshWithPair();
   const commands = [...proposeFor("stopped", "running"), ...proposeFor("running", "stopped")];
-  expect(commands.map((command) => cluster.apply(command).kind)).toEqual(["applied", outcome]);
+  expect(commands.map((command) => cluster.apply(command).kind)).toEqual(["applied", "refused"]);
 });
 
 it("leaves the verdict to a creation that still runs", () => {
@@ -310,11 +306,10 @@ it.each([
 });
 
 it.each([
-  ["4090", 3, /^pool-4090-/],
-  ["4090", 2, /^4090-/],
-  ["a100", 3, /^a100-/],
-])("a machine of pool %s in format %i is named %s", (pool, format, expected) => {
-  const [name] = meshWithOrder(pool, format).state.cloud.machines.keys();
+  ["4090", /^pool-4090-/],
+  ["a100", /^a100-/],
+])("a machine of pool %s is named %s", (pool, expected) => {
+  const [name] = meshWithOrder(pool).state.cloud.machines.keys();
   expect(name).toMatch(expected);
 });
 

@@ -279,12 +279,11 @@ describe("a report is new", () => {
 });
 
 it.each([
-  [3, {}, true],
-  [2, {}, false],
-  [3, { nodeCount: 2 }, false],
-  [3, { deadline: 2e12 }, false],
-])("in format %i, a job with %j starts with its report: %s", (format, spec, expected) => {
+  [{}, true],
+  [{ nodeCount: 2 }, false],
+  [{ deadline: 2e12 }, false],
+])("a job with %j starts with its report: %s", (spec, expected) => {
   const cluster = new TestCluster();
-  for (const name of ["n1", "n2"]) cluster.register(name, { format });
+  for (const name of ["n1", "n2"]) cluster.register(name);
   expect(startsWithReport(cluster.state, cluster.submit(spec), { kind: "prepared" })).toBe(expected);
 });

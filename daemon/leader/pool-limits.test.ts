@@ -1,5 +1,4 @@
 import { expect, it } from "vitest";
-import { FORMAT } from "../../model/format.ts";
 import { poolId } from "../../model/ids.ts";
 import { findIdleWarning } from "../../model/job/idle-limit.ts";
 import type { PoolLimits } from "../../model/pool/pool-rules.ts";
@@ -8,9 +7,9 @@ import type { GpuMeter } from "./gpu-meter.ts";
 import { IdleWatch, PreparationWatch } from "./pool-limits.ts";
 
 /** Places a gang on dev1 and dev2. */
-function startingGang(limits: PoolLimits, format = FORMAT) {
+function startingGang(limits: PoolLimits) {
   const cluster = new TestCluster();
-  for (const name of ["dev1", "dev2"]) cluster.register(name, { format, gpus: 1 });
+  for (const name of ["dev1", "dev2"]) cluster.register(name, { gpus: 1 });
   const settings = { setupTask: null, healthChecks: [], rules: { defaults: {}, limits } };
   cluster.must({
     kind: "setPool",
@@ -89,7 +88,6 @@ it("counts anew after a GPU could not be measured", () => {
 it.each<[string, (minute: number) => Omit<Reading, "gpu">, string]>([
   ["is busy and prints", (minute) => ({ percent: 100, silent: (minute % 4) * 60_000 }), ""],
   ["prints, and is busy but for moments", (minute) => ({ percent: minute % 7 ? 100 : 0, silent: 0 }), ""],
-  ["is busy on an older node", () => ({ percent: 100 }), ""],
   ["is busy and silent", () => ({ percent: 100, silent: LONG }), "5 warned, 10 terminating"],
   ["prints at 0 %", () => ({ percent: 0, silent: 0 }), "5 warned, 10 terminating"],
 ])("tells work from idleness at low power: a job that %s", (_, read, changes) => {
@@ -169,8 +167,4 @@ it("a jump of the wall clock does not shorten a preparation", () => {
   cluster.skip(LONG);
   cluster.must({ kind: "noteClockJump", at: cluster.now, byMs: LONG });
   expect(watchGang({ cluster, job }, () => INSTALLING)).toBe("20 terminating");
-});
-
-it("preparations have no limits while a node has format 5", () => {
-  expect(watchGang(startingGang({ timeSeconds: 600, idleSeconds: 600 }, 5), () => HUNG)).toBe("");
 });

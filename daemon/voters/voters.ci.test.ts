@@ -30,12 +30,6 @@ describe("the voters of a mesh", () => {
       steps: ["lead>1", "-2 -3", "learn2", "done"],
     },
     {
-      of: "spot voters in a mesh that is being upgraded",
-      nodes: [ready, spot, spot, spot],
-      members: { ...three, format: 3 },
-      steps: ["done"],
-    },
-    {
       of: "two spot voters and a second dedicated node",
       nodes: [ready, spot, spot, { isNew: true }],
       members: three,

@@ -6,7 +6,6 @@ import type { MemberChange, Members, MemberProgress } from "./members.ts";
 import { nextStep } from "./next-step.ts";
 import type { VotersAtHand, VoterStep } from "./next-step.ts";
 import { wantedVoters } from "./wanted-voters.ts";
-import { FORMAT } from "../../model/format.ts";
 
 const REPLACE_AFTER_MS = 60_000;
 
@@ -36,7 +35,6 @@ export class TestMembers {
     members: Partial<Members> & {
       readonly leader?: number;
       readonly votersMax?: VotersMax;
-      readonly format?: number;
     },
   ) {
     this.#nodes = nodes;
@@ -47,7 +45,6 @@ export class TestMembers {
       const { spot = false, domain, vote, state = "ready" } = node;
       this.#cluster.register(name, {
         spot,
-        format: members.format ?? FORMAT,
         ...(domain === undefined ? {} : { failureDomain: domain }),
       });
       if (state !== "ready") this.#cluster.expire(name);

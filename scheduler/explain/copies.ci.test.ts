@@ -1,6 +1,5 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { FORMAT } from "../../model/format.ts";
 import { logsKey } from "../../model/copies.ts";
 import { nodeId, type JobId, type NodeId } from "../../model/ids.ts";
 import { resultsKey } from "../../model/job/results.ts";
@@ -20,12 +19,7 @@ class World {
   /** The artifacts that users still need, each with its number of copies. */
   readonly needed = new Map<string, number>();
   readonly jobs: JobId[] = [];
-  readonly #format: number;
   #serial = 0;
-
-  constructor(format = FORMAT) {
-    this.#format = format;
-  }
 
   join(name: string, spot = false): void {
     const { cluster } = this;
@@ -42,7 +36,7 @@ class World {
       };
       cluster.must({ kind: "admitNode", at: cluster.now, ...admission });
     }
-    cluster.register(name, { format: this.#format, spot });
+    cluster.register(name, { spot });
     this.disks.set(nodeId(name), new Set());
   }
 
@@ -189,8 +183,8 @@ const actions = fc.array(
 
 it("loses no last copy while machines are replaced, restores the number of copies, and forgets what is not needed", () => {
   fc.assert(
-    fc.property(actions, fc.constantFrom(4, 5), (list, format) => {
-      const world = new World(format);
+    fc.property(actions, (list) => {
+      const world = new World();
       world.join("founder");
       world.join("n0");
       for (const { kind, one, other } of list) {

@@ -11,9 +11,9 @@ const content = { id: "1".repeat(64), bytes: 9, nodes: ["dev1", "dev2"], tree: t
 const images = { name: "images", path: "images", upload: true, content } as const;
 const checkpoint = { path: "out", savedBy: "everyNode", automatic: true } as const;
 
-function submit(format: number) {
+function submit() {
   const cluster = new TestCluster();
-  for (const name of content.nodes) cluster.register(name, { format });
+  for (const name of content.nodes) cluster.register(name);
   const job = cluster.submit({ checkpoint, data: [images], workingDirectory: null });
   return { cluster, job, spec: cluster.job(job).spec };
 }
@@ -24,13 +24,13 @@ it.each<[string, Partial<JobSpec>]>([
   ["images, which has the checkpoint directory", { checkpoint: { ...checkpoint, path: "./images/out" } }],
   ["images/cats, which is in images", { data: [images, { name: "cats", path: "images/cats" }] }],
 ])("refuses %s", (found, change) => {
-  expect(projectDataFaults({ ...submit(6).spec, ...change })).toMatchObject([{ found }]);
+  expect(projectDataFaults({ ...submit().spec, ...change })).toMatchObject([{ found }]);
 });
 
 it.each([true, false])(
   "keeps an uploaded folder past a week only for a run that can resume: %s",
   (hasSaved) => {
-    const { cluster, job } = submit(6);
+    const { cluster, job } = submit();
     cluster.run(job, "dev1");
     if (hasSaved) saveCheckpoint(cluster, job);
     cluster.cancel(job);
@@ -42,7 +42,7 @@ it.each([true, false])(
 );
 
 it("suggests the folder for a name that is no data set", () => {
-  const { cluster, spec } = submit(6);
+  const { cluster, spec } = submit();
   const [fault] = missingDataSets(cluster.state, { ...spec, data: [{ name: "images" }] });
   expect(fault?.allowed).toContain("--data ./images");
 });

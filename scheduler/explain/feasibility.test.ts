@@ -145,16 +145,10 @@ describe("feasibility", () => {
     ]);
   });
 
-  it("takes several names for GPUs once all nodes understand them", () => {
-    const gpu = { kind: "name", name: "A100|T4" } as const;
-    const withFormat = (format: number): readonly Fault[] => {
-      const c = new TestCluster();
-      c.register("dev1", { gpu: t4, format });
-      return feasibility(c.state, testSpec({ gpu }));
-    };
-    expect(withFormat(2)).toEqual([]);
-    const allowed = "one name, until all nodes run 0.2.0 or later: gpumesh mesh upgrade";
-    expect(withFormat(1)).toEqual([{ path: "gpu", found: "A100|T4", allowed }]);
+  it("takes several names for GPUs", () => {
+    const c = new TestCluster();
+    c.register("dev1", { gpu: t4 });
+    expect(feasibility(c.state, testSpec({ gpu: { kind: "name", name: "A100|T4" } }))).toEqual([]);
   });
 
   it("finds no fault exactly when the job fits an idle mesh", () => {

@@ -40,12 +40,10 @@ it("adds up what jobs have used, whether their records are still there or not", 
   expect(summed([], now - 24 * HOUR_MS)).toEqual([": 2 1 10"]);
 });
 
-it.each([
-  [2, undefined],
-  [3, { sampledMs: 8_000, idleMs: 2_000 }],
-])("counts each part's samples once, also after removal, in format %i", (format, expected) => {
+it("counts each part's samples once, also after removal", () => {
+  const expected = { sampledMs: 8_000, idleMs: 2_000 };
   const cluster = new TestCluster();
-  for (const name of ["one", "two"]) cluster.register(name, { format });
+  for (const name of ["one", "two"]) cluster.register(name);
   const job = cluster.submit({ ...gpus(2), nodeCount: 2 });
   cluster.run(job, "one", "two");
   cluster.cancel(job);

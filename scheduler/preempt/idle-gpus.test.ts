@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { FORMAT } from "../../model/format.ts";
 import { FairPool, MINUTE_MS, ON_NOTICE } from "../cycle.fair-pool.fixture.ts";
 import { describeFairPreemption } from "../explain/fair-preemption.ts";
 import type { JobId } from "../../model/ids.ts";
@@ -9,8 +8,8 @@ const NODES = "dev1 dev2 dev3 dev4";
 const FIVE_MINUTES = { maxRunSeconds: 300 };
 
 /** ada's gang has run on four nodes for 31 minutes. bob's job "trial" has succeeded before, in 5 minutes. */
-function withGang({ hasSecondJob = false, format = FORMAT } = {}) {
-  const pool = new FairPool(hasSecondJob ? 5 : 4, 1_800, format);
+function withGang({ hasSecondJob = false } = {}) {
+  const pool = new FairPool(hasSecondJob ? 5 : 4);
   const trial = pool.runOn("dev1", "bob", 1, { name: "trial" });
   pool.skip(5 * MINUTE_MS);
   pool.finish(trial);
@@ -47,13 +46,6 @@ describe("a job that would leave many GPUs idle", () => {
     const { pool } = withGang();
     pool.ask("ada", 1);
     pool.after(600);
-    expect(pool.stops).toEqual([]);
-  });
-
-  it("preempts nothing until all nodes can keep the victim's reservation", () => {
-    const { pool } = withGang({ format: 7 });
-    pool.ask("bob", 1, FIVE_MINUTES);
-    pool.after(2);
     expect(pool.stops).toEqual([]);
   });
 });

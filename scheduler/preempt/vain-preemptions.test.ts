@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { FairPool, MINUTE_MS, ON_NOTICE } from "../cycle.fair-pool.fixture.ts";
-import { gpus, plan } from "../cycle.fixture.ts";
+import { gpus } from "../cycle.fixture.ts";
 import { nextDue } from "../cycle.ts";
 import { describeFairPreemption } from "../explain/fair-preemption.ts";
 import { explainWait } from "../explain/wait.ts";
@@ -16,8 +16,8 @@ class Pool extends FairPool {
   readonly gang: JobId;
   isRegistryDown = false;
 
-  constructor(format?: number) {
-    super(4, 1_800, format);
+  constructor() {
+    super(4);
     this.gang = this.runOn(NODES, "ada", 8, ON_NOTICE);
     this.after(31);
   }
@@ -61,13 +61,6 @@ describe("a short job that does not start", () => {
     pool.cancel(pool.gang);
     pool.wait(60);
     expect(pool.job(test)).toMatchObject({ attempts: 1, state: { kind: "starting" } });
-  });
-
-  it("prepares on while a voter could not requeue it", () => {
-    const pool = new Pool(8);
-    pool.ask("alice", 1, FIVE_MINUTES);
-    pool.wait(10);
-    expect(plan(pool)).toEqual([]);
   });
 
   it("costs its array nothing if it is cancelled", () => {

@@ -1,5 +1,6 @@
 import { cycle } from "../../cycle.ts";
 import type { Command } from "../../../model/command.ts";
+import { FORMAT } from "../../../model/format.ts";
 import { DEFAULT_POOL, nodeId } from "../../../model/ids.ts";
 import type { Gpu } from "../../../model/node/inventory.ts";
 import type { JobSpec, NodeShape } from "../../../model/job/job.ts";
@@ -86,7 +87,8 @@ function factsOf({ name, cpuMilli, memoryMiB, gpus, model }: ListedNode): NodeFa
     spot: false,
     failureDomain: null,
     bootId: "boot",
-    version: "0.2.0",
+    version: "simulated",
+    format: FORMAT,
     inventory: {
       hostname: name,
       cpus: Math.ceil(cpuMilli / 1_000),
