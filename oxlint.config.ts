@@ -6,7 +6,7 @@ export default defineConfig({
   options: { typeAware: true, denyWarnings: true, reportUnusedDisableDirectives: "error" },
   plugins: ["typescript", "import", "unicorn", "oxc", "promise"],
   categories: { correctness: "error", suspicious: "error" },
-  ignorePatterns: ["proto/gen/**"],
+  ignorePatterns: ["proto/gen/**", "migration/generated/*.js"],
   rules: {
     eqeqeq: "error",
     "import/no-cycle": "error",

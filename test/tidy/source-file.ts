@@ -23,9 +23,9 @@ export function lineAt(text: string, offset: number): number {
 
 const CODE_EXTENSIONS = [".ts", ".tsx", ".js", ".mjs", ".cjs", ".sh", ".py", ".proto"];
 
-/** True for files that `npm run generate` writes. They are checked for being up to date, not for style. */
+/** True for files that `npm run generate` or `npm run freeze` writes. They are checked for being up to date, not for style. */
 export function isGenerated(path: string): boolean {
-  return path.startsWith("proto/gen/");
+  return path.startsWith("proto/gen/") || /^migration\/generated\/.*\.js$/.test(path);
 }
 
 /** True for a file that developers write in a programming language. */
