@@ -125,6 +125,8 @@ export interface InitialiseMesh {
   readonly authority: { readonly certificatePem: string; readonly privateKeyPem: string };
   /** The daemon that made the mesh; it becomes node number 1. */
   readonly founder: NodeId;
+  /** The `FORMAT` of that daemon. */
+  readonly format?: number;
 }
 
 export interface AddJoinToken {

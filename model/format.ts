@@ -3,7 +3,7 @@
  * has a change that older daemons would miss or apply differently. Until `supports` says yes, everything
  * works as before the change.
  */
-export const FORMAT = 9;
+export const FORMAT = 10;
 
 /** The format that each feature came with. Old log entries are applied by these numbers, so they never change. */
 const FEATURES = {

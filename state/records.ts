@@ -209,6 +209,49 @@ export function restoreRecord(state: State, record: StateRecord): void {
   }
 }
 
+/** Deletes a record as the command did that deleted it from another state. The order of the records does not matter. */
+export function removeRecord(state: State, key: RecordKey): void {
+  const record = recordAt(state, key);
+  switch (record?.kind) {
+    case "token":
+      return state.removeToken(record.token.id);
+    case "admission":
+      return state.removeNode(record.node);
+    case "node":
+      return state.removeNode(record.node.id);
+    case "job":
+      return state.purge(record.job.id);
+    case "array":
+      return state.purge(record.array.id);
+    case "sweep":
+      return state.purge(record.sweep.id);
+    case "quota":
+      return state.removeQuota(quotaKey(record.quota));
+    case "day":
+      return state.putDay(record.sums.day, null);
+    case "results":
+      return state.files.remove(record.results.job);
+    case "export":
+      return state.files.remove(record.done.job);
+    case "copies":
+      return state.files.removeCopies(record.copies.id);
+    case "resource":
+      return state.resources.remove(record.resource.key);
+    case "plan":
+      return state.cloud.removePlan(record.plan.pool);
+    case "machine":
+      return state.cloud.removeMachine(record.machine.name);
+    case "provider":
+      return state.cloud.removeProvider(record.provider.name);
+    case "mesh":
+    case "account":
+    case "answer":
+      throw new Error(`no command deletes the record ${key}`);
+    case undefined:
+      return;
+  }
+}
+
 /** The state from which `recordsOf` returned these records at raft index `version`. Builds the indexes again. */
 export function restoreState(records: Iterable<StateRecord>, version: number): State {
   const state = createState();

@@ -9,7 +9,7 @@ import { Directory } from "../mesh/members/directory.ts";
 import type { DataFolder } from "../setup/data-folder.ts";
 import { SetupError } from "../setup/data-folder.ts";
 import { lockDataFolder } from "../setup/lock.ts";
-import { ReplicatedState } from "../state-store/replicated-state.ts";
+import { MigratingState } from "../state-store/migrating-state.ts";
 import { encodeCommand } from "../state-store/store.ts";
 
 /**
@@ -76,7 +76,7 @@ export async function withLog<T>(
     );
   const unlock = await lockDataFolder(folder);
   try {
-    const state = new ReplicatedState();
+    const state = new MigratingState();
     const restoration = state.restore();
     const log = await LevelLog.open(folder.raft, {
       onFatal: () => undefined,
@@ -96,7 +96,7 @@ export async function withLog<T>(
 
 function holdingOf(
   { recovered, lastIndex }: RaftLog,
-  state: ReplicatedState,
+  state: MigratingState,
   { meshId, name }: { readonly meshId: string; readonly name: string },
 ): Holding {
   const { hardState, applied, entries, start } = recovered;

@@ -1,4 +1,5 @@
 import type { AddJoinToken, InitialiseMesh } from "../../model/command.ts";
+import { FORMAT } from "../../model/format.ts";
 import { nodeId } from "../../model/ids.ts";
 import type { DaemonConfig, Bootstrap } from "./data-folder.ts";
 
@@ -9,7 +10,14 @@ export function bootstrapCommands(
 ): readonly (InitialiseMesh | AddJoinToken)[] {
   const at = Date.now();
   return [
-    { kind: "initialiseMesh", at, meshId, authority: meshBootstrap.authority, founder: nodeId(name) },
+    {
+      kind: "initialiseMesh",
+      at,
+      meshId,
+      authority: meshBootstrap.authority,
+      founder: nodeId(name),
+      format: FORMAT,
+    },
     { kind: "addJoinToken", at, ...meshBootstrap.token },
   ];
 }

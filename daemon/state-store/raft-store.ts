@@ -1,3 +1,4 @@
+import { needsMigration } from "../../migration/migrate.ts";
 import type { ApplyResult, Command } from "../../model/command.ts";
 import { isWholeJob, type JobRecord, type JobSummary } from "../../model/job/job.ts";
 import type { MeshEvent } from "../../model/events/mesh-event.ts";
@@ -12,30 +13,35 @@ import { systemEnvironment } from "../raft/environment.ts";
 import type { Environment } from "../raft/environment.ts";
 import type { MemberStatus } from "../raft/member-status.ts";
 import { Listeners } from "./listeners.ts";
-import { ReplicatedState, storedJob } from "./replicated-state.ts";
+import { MigratingState } from "./migrating-state.ts";
+import { storedJob } from "./replicated-state.ts";
 import { encodeCommand, PROPOSE_TIMEOUT_MS, READ_TIMEOUT_MS, StoreError } from "./store.ts";
 import type { Leadership, MemberChange, MemberProgress, Members, Store, StoreErrorCode } from "./store.ts";
+
+const MIGRATE_AGAIN_MS = 100;
 
 /**
  * The store over raft. Commands are JSON entries in the log, and every member applies them to its own copy of the
  * state.
  */
 export class RaftStore implements Store {
-  readonly #state: ReplicatedState;
+  readonly #state: MigratingState;
   readonly #driver: RaftDriver;
   readonly #environment: Environment;
   readonly #watchers = new Listeners<[]>();
   readonly #leadershipListeners = new Listeners<[Leadership]>();
-  #leadership: Leadership;
+  #leadership: Leadership = { leads: false, term: 0, leader: null };
+  #isMigrating = false;
+  #isStopped = false;
   #notifying = false;
 
-  private constructor(state: ReplicatedState, driver: RaftDriver, environment: Environment) {
+  private constructor(state: MigratingState, driver: RaftDriver, environment: Environment) {
     this.#state = state;
     this.#driver = driver;
     this.#environment = environment;
-    this.#leadership = leadershipOf(driver.memberStatus());
     driver.onApplied(() => this.#notifyLater());
     driver.onStatus((status) => this.#noteStatus(status));
+    this.#noteStatus(driver.memberStatus());
   }
 
   /**
@@ -47,7 +53,7 @@ export class RaftStore implements Store {
     options: Omit<DriverOptions, "machine">,
     onEvents?: (events: readonly MeshEvent[]) => void,
   ): Promise<RaftStore> {
-    const state = new ReplicatedState(onEvents);
+    const state = new MigratingState(onEvents);
     const driver = await RaftDriver.start({ ...options, machine: state });
     return new RaftStore(state, driver, options.environment ?? systemEnvironment);
   }
@@ -132,6 +138,7 @@ export class RaftStore implements Store {
   }
 
   async stop(): Promise<void> {
+    this.#isStopped = true;
     await this.#driver.stop();
   }
 
@@ -160,12 +167,27 @@ export class RaftStore implements Store {
     });
   }
 
-  #noteStatus(status: MemberStatus): void {
+  #noteStatus({ leadsWithAppliedNoop, term, leader }: MemberStatus): void {
+    const mustMigrate = leadsWithAppliedNoop && needsMigration(this.view());
+    if (mustMigrate) this.#migrate();
     const before = this.#leadership;
-    const now = leadershipOf(status);
+    const now = { leads: leadsWithAppliedNoop && !mustMigrate, term, leader };
     if (now.leads === before.leads && now.term === before.term && now.leader === before.leader) return;
     this.#leadership = now;
     this.#leadershipListeners.notify(now);
+  }
+
+  /** Whatever became of the proposal, the state then says whether another is needed. */
+  #migrate(): void {
+    if (this.#isMigrating) return;
+    this.#isMigrating = true;
+    const lookAgain = (): void => {
+      this.#isMigrating = false;
+      if (!this.#isStopped) this.#noteStatus(this.#driver.memberStatus());
+    };
+    this.#driver
+      .propose(encodeCommand({ kind: "migrate", at: Date.now() }))
+      .then(lookAgain, () => this.#environment.after(MIGRATE_AGAIN_MS, lookAgain));
   }
 }
 
@@ -187,10 +209,6 @@ const CODES: Readonly<Record<DriverErrorCode, StoreErrorCode>> = {
 
 function storeErrorOf(error: DriverError): StoreError {
   return new StoreError(CODES[error.code], error.message, error.leader);
-}
-
-function leadershipOf({ leadsWithAppliedNoop, term, leader }: MemberStatus): Leadership {
-  return { leads: leadsWithAppliedNoop, term, leader };
 }
 
 function toConfChange({ kind, member }: MemberChange): MembershipChange["changes"][number] {

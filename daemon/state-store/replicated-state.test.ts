@@ -7,7 +7,6 @@ import type { JobSummary } from "../../model/job/job.ts";
 import { testFacts, testSpec } from "../../state/testing/cluster.fixture.ts";
 import { canonicalState } from "../../state/digest.ts";
 import { ReplicatedState, storedJob } from "./replicated-state.ts";
-import { encodeCommand } from "./store.ts";
 import { tokenCommand } from "./testing/store-contract.ts";
 
 /** Stores the changes as a database would. */
@@ -36,8 +35,7 @@ it("is the same after a restart from its stored records, and continues alike", (
       let index = 0;
       for (const { gap, nth, restarts } of steps) {
         index += gap;
-        const entry = { index, term: 1, data: encodeCommand(tokenCommand(nth)) };
-        expect(state.apply(entry)).toEqual(model.apply(entry));
+        expect(state.apply(tokenCommand(nth), index)).toEqual(model.apply(tokenCommand(nth), index));
         if (!restarts) continue;
         store(state, records);
         state = restored(records);
@@ -57,8 +55,7 @@ it("keeps the details of ended jobs only on the disk, and never loses them there
     { kind: "submitJob", at, requestId: "first", spec, submittedBy: "alice" },
     { kind: "cancelJob", at, requestId: "stop", job: jobId(1), by: "alice" },
   ];
-  for (const [index, command] of commands.entries())
-    state.apply({ index: index + 1, term: 1, data: encodeCommand(command) });
+  for (const [index, command] of commands.entries()) state.apply(command, index + 1);
   store(state, records);
   expect(state.view.job(jobId(1))?.spec).toEqual(spec);
   const stored = (): JobSummary => storedJob(records.get("job/1") ?? Buffer.alloc(0));
@@ -89,8 +86,7 @@ describe("data that only a newer daemon understands", () => {
     facts: testFacts("n1", { format }),
   });
   const apply = (state: ReplicatedState, commands: readonly unknown[]): void => {
-    for (const [index, command] of commands.entries())
-      state.apply({ index: index + 1, term: 1, data: encodeCommand(command as Command) });
+    for (const [index, command] of commands.entries()) state.apply(command as Command, index + 1);
   };
 
   it("ends a member that applies it", () => {

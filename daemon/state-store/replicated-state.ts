@@ -1,5 +1,5 @@
 import { upgradeRecord } from "../../migration/upgrade-record.ts";
-import type { ApplyResult } from "../../model/command.ts";
+import type { ApplyResult, Command } from "../../model/command.ts";
 import { FORMAT, WHY_OUTDATED } from "../../model/format.ts";
 import type { JobId } from "../../model/ids.ts";
 import { isTerminal, type JobSummary, type SpecSummary } from "../../model/job/job.ts";
@@ -8,15 +8,13 @@ import type { MeshEvent } from "../../model/events/mesh-event.ts";
 import { apply } from "../../state/apply.ts";
 import { EventWatch } from "../../state/events/event-watch.ts";
 import { formatOf } from "../../state/format.ts";
-import { recordAt, recordKey, restoreRecord } from "../../state/records.ts";
+import { recordAt, recordKey, removeRecord, restoreRecord } from "../../state/records.ts";
 import type { StateRecord } from "../../state/records.ts";
 import { createState } from "../../state/state.ts";
 import type { RecordKey, StateView } from "../../state/state-view.ts";
 import type { State } from "../../state/state.ts";
-import type { CommittedEntry } from "../raft/driver-options.ts";
 import { LogError } from "../raft/log/raft-log.ts";
-import type { RecordChange, Restoration, StateMachine } from "../raft/state-machine.ts";
-import { decodeCommand } from "./store.ts";
+import type { RecordChange, Restoration } from "../raft/state-machine.ts";
 
 /**
  * The key of the state's version. It has a record of its own because entries of the log that are no commands raise it
@@ -26,9 +24,16 @@ const VERSION_KEY = "version";
 
 const SPECS_SHARED_MAX = 1_000;
 
-/** The replicated state as raft uses it. Commands go in, and records come out, each as JSON under its key. */
-export class ReplicatedState implements StateMachine {
-  #changed = new Set<RecordKey>();
+/** A command's index in the log, and its time (Unix ms). */
+export interface CommandStamp {
+  readonly index: number;
+  readonly at: number;
+}
+
+/** Today's state machine, as raft's `StateMachine` needs it. Commands go in, and records come out, each as JSON under its key. */
+export class ReplicatedState {
+  /** A record that another state machine wrote has its bytes. */
+  #changed = new Map<RecordKey, Uint8Array | null>();
   /** The records that the present command has written or removed. */
   readonly #touched = new Set<RecordKey>();
   #state = createState((key) => this.#noteChange(key));
@@ -49,28 +54,49 @@ export class ReplicatedState implements StateMachine {
     return this.#state;
   }
 
-  apply({ data, index }: CommittedEntry): ApplyResult {
+  apply(command: Command, index: number): ApplyResult {
     this.#touched.clear();
-    const command = decodeCommand(data);
     const result = apply(this.#state, command, index);
-    checkFormat(this.#state);
-    const events = this.#events.eventsOf(this.#state, this.#touched, { index, at: command.at });
-    if (events.length > 0) this.#onEvents(events);
+    this.#conclude({ index, at: command.at });
     return result;
   }
 
+  /**
+   * Takes over the records that another state machine has written for a command. They are stored byte for byte.
+   *
+   * @param goOn may change the state further, as a part of that command
+   */
+  follow(changes: readonly RecordChange[], command: CommandStamp, goOn: (state: State) => void): void {
+    const records = changes.filter(({ key }) => key !== VERSION_KEY);
+    this.#state.advance(command.index);
+    this.#touched.clear();
+    // The ids of events follow this order.
+    for (const { key } of records) this.#touched.add(key as RecordKey);
+    for (const { key, value } of records) if (value === null) removeRecord(this.#state, key as RecordKey);
+    for (const { value } of records) if (value !== null) restoreRecord(this.#state, decodeRecord(value));
+    for (const { key, value } of records) this.#changed.set(key as RecordKey, value);
+    goOn(this.#state);
+    this.#conclude(command);
+  }
+
+  #conclude(command: CommandStamp): void {
+    checkFormat(this.#state);
+    const events = this.#events.eventsOf(this.#state, this.#touched, command);
+    if (events.length > 0) this.#onEvents(events);
+  }
+
   #noteChange(key: RecordKey): void {
-    this.#changed.add(key);
+    this.#changed.set(key, null);
     this.#touched.add(key);
   }
 
   takeChanges(): readonly RecordChange[] {
     const changes: RecordChange[] = [];
     this.#forgetDetails();
-    for (const key of this.#changed) {
+    for (const [key, bytes] of this.#changed) {
       const record = recordAt(this.#state, key);
       if (record?.kind === "job" && hasDetails(record.job)) this.#handedOut.push(record.job.id);
-      changes.push({ key, value: record === null ? null : encode(record) });
+      changes.push({ key, value: record === null ? null : (bytes ?? encode(record)) });
     }
     this.#changed.clear();
     const { version } = this.#state;
@@ -123,7 +149,7 @@ export class ReplicatedState implements StateMachine {
         if (version > 0) state.advance(version);
         listening = true;
         this.#state = state;
-        this.#changed = new Set();
+        this.#changed = new Map();
         this.#events = events;
         this.#handedOut = [];
         this.#storedVersion = version;
@@ -159,7 +185,7 @@ function encode(value: StateRecord | number): Buffer {
   return Buffer.from(JSON.stringify(value), "utf8");
 }
 
-function decodeRecord(bytes: Uint8Array): StateRecord {
+export function decodeRecord(bytes: Uint8Array): StateRecord {
   return upgradeRecord(decode(bytes) as StateRecord);
 }
 

@@ -1,3 +1,4 @@
+import type { Migrate } from "../../migration/migrate.ts";
 import type { Proposal } from "../../model/admitted.ts";
 import type { ApplyResult, Command } from "../../model/command.ts";
 import type { JobRecord, JobSummary } from "../../model/job/job.ts";
@@ -64,7 +65,7 @@ export interface AdmittingStore extends Store {
 }
 
 export interface Leadership {
-  /** Whether this daemon leads and has applied everything that was committed before its term. */
+  /** Whether this daemon leads and has applied everything that was committed before its term, and the migration. */
   readonly leads: boolean;
   readonly term: number;
   /** The leader's number, or null if none is known. */
@@ -98,7 +99,7 @@ export const PROPOSE_TIMEOUT_MS = 10_000;
 export const READ_TIMEOUT_MS = 5_000;
 
 /** Encodes the command for the log. Throws a StoreError `too-large`. */
-export function encodeCommand(command: Command): Buffer {
+export function encodeCommand(command: Command | Migrate): Buffer {
   const bytes = Buffer.from(JSON.stringify(command), "utf8");
   if (bytes.length <= COMMAND_BYTES_MAX) return bytes;
   throw new StoreError(

@@ -23,6 +23,7 @@ export function initialiseMesh(state: State, command: InitialiseMesh): ApplyResu
     id,
     authority,
     founder: command.founder,
+    ...(command.format !== undefined && { format: command.format, userIsolation: true }),
     recoveryEpoch: 0,
     recoveredAt: null,
     jobFloor: 0,

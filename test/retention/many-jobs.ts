@@ -19,7 +19,6 @@ import { PartRunner } from "../../daemon/agent/part/part-runner.ts";
 import { Retention } from "../../daemon/disk-space/retention.ts";
 import { DEFAULT_RETENTION_POLICY } from "../../daemon/disk-space/retention-policy.ts";
 import { ReplicatedState } from "../../daemon/state-store/replicated-state.ts";
-import { encodeCommand } from "../../daemon/state-store/store.ts";
 import type { Command } from "../../model/command.ts";
 import { jobId } from "../../model/ids.ts";
 import { PoolHooks } from "../../daemon/agent/pool/pool-hooks.ts";
@@ -71,8 +70,7 @@ export async function runManyJobs({ jobs, limitBytes, lookEvery }: ManyJobs): Pr
     log: () => undefined,
   });
   let index = 0;
-  const apply = (command: Command): void =>
-    void state.apply({ index: ++index, term: 1, data: encodeCommand(command) });
+  const apply = (command: Command): void => void state.apply(command, ++index);
   setFlagsFromString("--expose-gc");
   const collectGarbage = runInNewContext("gc") as () => void;
   const heap = (): number => {

@@ -74,7 +74,7 @@ const daemonLayers: readonly Layer[] = [
   layer("daemon/mesh", ["daemon/security", "proto", "transfer", "model"]),
   pure("daemon/voters", ["model", "state"]),
   layer("daemon/state-store", ["migration", "daemon/raft", "daemon/voters", "model", "state"]),
-  layer("daemon/backup", ["daemon/guarded-fs", "daemon/state-store", "model", "state"]),
+  layer("daemon/backup", ["migration", "daemon/guarded-fs", "daemon/state-store", "model", "state"]),
   layer("daemon/cloud", ["daemon/hardware", "daemon/setup", "model"]),
   layer("daemon/notify", ["daemon/executor", "daemon/security", "daemon/state-store", "model", "state"]),
   layer("daemon/leader", [

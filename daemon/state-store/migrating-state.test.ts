@@ -1,0 +1,151 @@
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { createFrozenState } from "../../migration/frozen.ts";
+import { needsMigration, type Migrate } from "../../migration/migrate.ts";
+import { ROLLING_FORMAT } from "../../migration/rolling.ts";
+import type { ApplyResult, Command } from "../../model/command.ts";
+import { FORMAT } from "../../model/format.ts";
+import { jobId } from "../../model/ids.ts";
+import { canonicalState } from "../../state/digest.ts";
+import { TestCluster, testFacts } from "../../state/testing/cluster.fixture.ts";
+import { bringUp, drawCommands, histories } from "../../state/testing/history.fixture.ts";
+import { checkInvariants } from "../../state/testing/invariants.ts";
+import type { RecordChange } from "../raft/state-machine.ts";
+import { MigratingState } from "./migrating-state.ts";
+import { encodeCommand } from "./store.ts";
+
+const MIGRATE: Migrate = { kind: "migrate", at: 1_800_000_000_000 };
+
+/** A voter with its stored records. */
+class Voter {
+  state = new MigratingState();
+  readonly disk = new Map<string, string>();
+  #index = 0;
+
+  apply(command: Command | Migrate): ApplyResult {
+    return this.state.apply({ index: ++this.#index, term: 1, data: encodeCommand(command) });
+  }
+
+  flush(): void {
+    write(this.disk, this.state.takeChanges());
+  }
+
+  restart(): void {
+    this.flush();
+    this.state = new MigratingState();
+    const restoration = this.state.restore();
+    for (const key of [...this.disk.keys()].toSorted())
+      restoration.put(key, Buffer.from(this.disk.get(key)!));
+    restoration.finish();
+  }
+}
+
+function write(disk: Map<string, string>, changes: readonly RecordChange[]): void {
+  for (const { key, value } of changes)
+    if (value === null) disk.delete(key);
+    else disk.set(key, Buffer.from(value).toString());
+}
+
+/** The commands as the daemons of an earlier release would have given them. */
+function inFormat(format: number, log: readonly Command[]): readonly Command[] {
+  return log.map((command) => {
+    if (command.kind === "registerNode") return { ...command, facts: { ...command.facts, format } };
+    if (command.kind !== "initialiseMesh") return command;
+    const { format: _, ...older } = command;
+    return older;
+  });
+}
+
+/** Random logs, and whether a voter flushes or restarts after each entry. */
+const logs = histories(60).map(({ steps }) => {
+  const cluster = bringUp();
+  for (const command of drawCommands(cluster, steps)) cluster.apply(command);
+  return cluster.log;
+});
+const habits = fc.infiniteStream(fc.constantFrom(null, null, null, "flush" as const, "restart" as const));
+
+it("stores what the released state machine stores, and shows it, until the last daemon is upgraded", () => {
+  const property = fc.property(logs, habits, (log, habit) => {
+    const [voter, released, expected] = [new Voter(), createFrozenState(), new Map<string, string>()];
+    for (const [nth, command] of inFormat(ROLLING_FORMAT, log).entries()) {
+      expect(voter.apply(command)).toEqual(released.apply({ index: nth + 1, data: encodeCommand(command) }));
+      checkInvariants(voter.state.view);
+      const next = habit.next().value as "flush" | "restart" | null;
+      if (next !== null) voter[next]();
+    }
+    write(expected, released.takeChanges());
+    voter.flush();
+    expect(voter.disk).toEqual(expected);
+    voter.flush();
+    const followed = canonicalState(voter.state.view);
+    voter.restart();
+    expect(canonicalState(voter.state.view)).toBe(followed);
+  });
+  fc.assert(property, { numRuns: 25 });
+});
+
+it("leaves all voters with equal records, wherever each has restarted around the migration", () => {
+  const formats = fc.integer({ min: 1, max: ROLLING_FORMAT });
+  const property = fc.property(logs, formats, fc.nat(), habits, (log, format, place, habit) => {
+    const cut = 1 + (place % log.length);
+    const [steady, restless] = [new Voter(), new Voter()];
+    for (const command of [...inFormat(format, log.slice(0, cut)), MIGRATE, ...log.slice(cut), MIGRATE]) {
+      expect(restless.apply(command)).toEqual(steady.apply(command));
+      const next = habit.next().value as "flush" | "restart" | null;
+      if (next !== null) restless[next]();
+    }
+    for (const voter of [steady, restless]) voter.flush();
+    expect(restless.disk).toEqual(steady.disk);
+    expect(steady.state.view.mesh?.format).toBe(FORMAT);
+  });
+  fc.assert(property, { numRuns: 25 });
+});
+
+describe("a mesh with a running job", () => {
+  const job = jobId(1);
+  const register = (format: number): Command => ({
+    kind: "registerNode",
+    at: MIGRATE.at,
+    facts: testFacts("n1", { format }),
+  });
+
+  function voterOf(format: number): Voter {
+    const cluster = new TestCluster();
+    cluster.register("n1");
+    cluster.run(cluster.submit(), "n1");
+    const voter = new Voter();
+    for (const command of inFormat(format, cluster.log)) voter.apply(command);
+    expect(voter.state.view.job(job)?.state.kind).toBe("running");
+    return voter;
+  }
+
+  it.each([1, 2, 3, 4, 5, 6, 7, 8])(
+    "of format %i is migrated at once, and the job uses no retry",
+    (format) => {
+      const voter = voterOf(format);
+      expect(needsMigration(voter.state.view)).toBe(true);
+      voter.apply(MIGRATE);
+      expect(needsMigration(voter.state.view)).toBe(false);
+      expect(voter.state.view.job(job)?.state).toMatchObject({
+        kind: "terminating",
+        outcome: { kind: "retry", cause: { kind: "move" } },
+      });
+      expect(voter.state.view.mesh?.queueOrders).toEqual(format === 1 ? { default: "arrival" } : undefined);
+    },
+  );
+
+  it("of the last release changes over with its last daemon, and the job runs on", () => {
+    const voter = voterOf(ROLLING_FORMAT);
+    expect(needsMigration(voter.state.view)).toBe(false);
+    voter.apply(register(FORMAT));
+    expect(voter.state.view.mesh?.format).toBe(FORMAT);
+    expect(voter.state.view.job(job)?.state.kind).toBe("running");
+  });
+
+  it("of the last release is migrated at once if the job began under an earlier one", () => {
+    const voter = voterOf(ROLLING_FORMAT - 1);
+    voter.apply(register(ROLLING_FORMAT));
+    expect(voter.state.view.mesh?.format).toBe(ROLLING_FORMAT);
+    expect(needsMigration(voter.state.view)).toBe(true);
+  });
+});

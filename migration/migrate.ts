@@ -1,0 +1,37 @@
+import { inPresentTime } from "../model/clock-jump.ts";
+import { activeAttempt, type JobRecord } from "../model/job/job.ts";
+import { settle, terminating } from "../state/finish.ts";
+import type { StateView } from "../state/state-view.ts";
+import type { State } from "../state/state.ts";
+import { isFrozen } from "./frozen.ts";
+import { isTooOldToRoll } from "./rolling.ts";
+
+/** The entry of the log at which all voters change from the frozen state machine to today's. Older daemons end at it. */
+export interface Migrate {
+  readonly kind: "migrate";
+  /** Unix ms. */
+  readonly at: number;
+}
+
+/** Whether a leader must commit `migrate` before it does anything else. Any other mesh changes over with its last node. */
+export function needsMigration(view: StateView): boolean {
+  if (view.mesh === null || !isFrozen(view.mesh)) return false;
+  return isTooOldToRoll(view.mesh) || listOldAttempts(view).length > 0;
+}
+
+/** Stops the attempts that today's nodes cannot go on with. Their jobs are queued again, and use no retry. */
+export function requeueOldAttempts(state: State, command: { readonly at: number }): void {
+  const { at } = inPresentTime(command, state.mesh?.clockJumps?.at(-1));
+  const outcome = { kind: "retry", cause: { kind: "move" }, reason: "the mesh was upgraded" } as const;
+  for (const job of listOldAttempts(state))
+    if (job.state.kind === "starting" || job.state.kind === "running")
+      settle(state, job, terminating(job.state, job.state.attempt, outcome), at);
+}
+
+function listOldAttempts(view: StateView): readonly JobRecord[] {
+  const jobs = [...view.activeJobs()].filter((job) => {
+    const attempt = activeAttempt(job);
+    return attempt !== null && isTooOldToRoll(attempt);
+  });
+  return jobs.toSorted((a, b) => a.id - b.id);
+}
