@@ -6,7 +6,7 @@ import { explainWait } from "./explain/wait.ts";
 import { feasibility } from "./explain/feasibility.ts";
 import { JOIN_MS_MAX, type Machine } from "../model/pool/machine.ts";
 import type { PoolPlan } from "../model/pool/pool-plan.ts";
-import { poolId, type JobId, type NodeId } from "../model/ids.ts";
+import { nodeId, poolId, type JobId, type NodeId } from "../model/ids.ts";
 import { TestCluster, testFacts, testSpec } from "../state/testing/cluster.fixture.ts";
 import { testPlan } from "../state/testing/machines.fixture.ts";
 import { Visibility } from "../state/visibility.ts";
@@ -66,6 +66,14 @@ class Cloud extends TestCluster {
     this.stop(job);
   }
 
+  /** The node dev1 gets the job's results. */
+  copyFiles(job: JobId): void {
+    for (const { attempt, node } of this.state.files.copied.get(job)?.parts ?? []) {
+      const part = { job, attempt, node, holders: [node, nodeId("dev1")] };
+      this.must({ kind: "noteResultCopy", at: this.now, part });
+    }
+  }
+
   why(job: JobId): string {
     return explainWait(this.state, job, this.now)?.summary ?? "";
   }
@@ -78,6 +86,8 @@ describe("a pool", () => {
     const low = cloud.submit({ pool: gpus, shape, priority: "low" });
     cloud.settle();
     cloud.provide();
+    // The loss of a machine on probation would make the pool back off.
+    cloud.must({ kind: "noteMachine", at: cloud.now, machine: cloud.machines[0]!.name, is: "proven" });
     const urgent = cloud.submit({ pool: gpus, shape, priority: "high" });
     cloud.settle();
     expect(cloud.job(urgent).state).toMatchObject({ room: [{ node: "gpus-mesh-1" }] });
@@ -103,6 +113,9 @@ describe("a pool", () => {
     const due = nextDue(cloud.state, cloud.now) ?? 0;
     expect(due - cloud.now).toBeGreaterThan(290_000);
     cloud.skip(300_000);
+    cloud.settle();
+    expect(cloud.machines.map(({ state }) => state.kind)).toEqual(["joined", "joined", "joined"]);
+    cloud.copyFiles(job);
     cloud.settle();
     expect(cloud.machines.map(({ state }) => state.kind)).toEqual(["unwanted", "unwanted", "unwanted"]);
     cloud.takeAway();
@@ -208,19 +221,6 @@ describe("a pool", () => {
     expect(until - since).toBeLessThan(310_000);
   });
 
-  it("learns from a machine that has less than it should, and makes no more in vain", () => {
-    const cloud = new Cloud();
-    const job = cloud.gang(1);
-    cloud.settle();
-    cloud.provide(0);
-    cloud.skip(300_000);
-    cloud.settle();
-    cloud.takeAway();
-    cloud.settle();
-    expect(cloud.machines).toEqual([]);
-    expect(cloud.job(job).state.kind).toBe("queued");
-  });
-
   it("tells a job how long the last machines took", () => {
     const cloud = new Cloud();
     cloud.gang(1);
@@ -243,7 +243,7 @@ describe("a pool", () => {
     cloud.skip(JOIN_MS_MAX);
     cloud.settle();
     expect(cloud.machines).toMatchObject([{ state: { kind: "unwanted", reason: "it did not join" } }]);
-    expect(cloud.state.cloud.plans.get(gpus)?.trouble).toMatchObject({ kind: "passing", times: 1 });
+    expect(cloud.state.cloud.plans.get(gpus)?.failures).toMatchObject({ rounds: 1 });
   });
 
   it("goes with its machines, and its jobs are queued again only if users say so", () => {

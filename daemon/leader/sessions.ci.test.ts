@@ -258,7 +258,7 @@ describe("orders and reports", () => {
     const again = server.dial("n2");
     again.hello({}, [statusOf(job, 1, fence, { kind: "prepared" })]);
     await until(() => settledOf(again).includes("prepared"));
-    expect(proposed.mock.calls.map(([command]) => command.kind)).toEqual(["registerNode"]);
+    expect(proposed).not.toHaveBeenCalled();
     proposed.mockRestore();
     expect(again.kinds).not.toContain("prepare");
     second.hangUp();

@@ -257,7 +257,10 @@ it("keeps the code and checkpoint of an ended job for the retention period", () 
   world.runJob(nodeId("a"), [nodeId("a")]);
   const kindsAfter = (ms: number) =>
     [...catalogue(world.cluster.state, world.cluster.now + ms).values()].map(({ kind }) => kind);
-  expect([kindsAfter(0), kindsAfter(RETENTION_MS)]).toEqual([["code", "checkpoint", "logs"], ["logs"]]);
+  expect([kindsAfter(0), kindsAfter(RETENTION_MS)]).toEqual([
+    ["code", "checkpoint", "results", "logs"],
+    ["logs"],
+  ]);
 });
 
 it("moves the last whole save off a node that leaves, although forced snapshots are newer", () => {
