@@ -11,7 +11,6 @@ export interface BackupSchedule {
   readonly failure?: { readonly at: number; readonly message: string };
 }
 
-/** Only from format 3 on, as `NoteBackup`. */
 export interface SetBackupSchedule {
   readonly kind: "setBackupSchedule";
   readonly at: number;

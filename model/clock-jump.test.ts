@@ -1,6 +1,5 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { FORMAT } from "./format.ts";
 import { instantAfter, withJump, type ClockJump } from "./clock-jump.ts";
 
 const HOUR_MS = 3_600_000;
@@ -31,11 +30,11 @@ class Timeline {
   }
 
   /** The result tells how long a retention of 7 days from now really lasts, after the jumps until then. */
-  retain(format = FORMAT) {
+  retain() {
     const since = this.#now;
     const passedBefore = this.#passed;
     return () => {
-      const until = instantAfter({ mesh: { format, clockJumps: this.#jumps } }, since, 7 * DAY_MS);
+      const until = instantAfter({ mesh: { clockJumps: this.#jumps } }, since, 7 * DAY_MS);
       return this.#passed - passedBefore + (until - this.#now) / DAY_MS;
     };
   }
@@ -61,14 +60,13 @@ it.each([
 it("counts from the correction for a job that ended before the clock was wrong, and exactly for later ones", () => {
   const time = new Timeline();
   const before = time.retain();
-  const beforeAtFormat5 = time.retain(5);
   time.jump(-365);
   const during = time.retain();
   time.pass(2);
   time.jump(365);
   const after = time.retain();
   expect(Math.floor(before())).toBe(2 + 7);
-  expect([during(), after(), beforeAtFormat5()]).toEqual([7, 7, 372]);
+  expect([during(), after()]).toEqual([7, 7]);
 });
 
 it("keeps the whole retention of a job that ends while a jump is being committed", () => {

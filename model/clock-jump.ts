@@ -1,12 +1,10 @@
-import { supports } from "./format.ts";
-
 /** The mesh's clock was set forward by `byMs` to `at` (Unix ms). */
 export interface ClockJump {
   readonly at: number;
   readonly byMs: number;
 }
 
-/** The leader has accepted a new time. `byMs` is negative for an earlier one. From format 5 on. */
+/** The leader has accepted a new time. `byMs` is negative for an earlier one. */
 export interface NoteClockJump extends ClockJump {
   readonly kind: "noteClockJump";
   /** The leader's machine was off, so the time may really have passed for jobs on other nodes. */
@@ -35,7 +33,7 @@ export function withJump(jumps: readonly ClockJump[], { at, byMs }: ClockJump): 
  * corrected, `ms` count from the correction at the latest.
  */
 export function instantAfter(
-  view: { readonly mesh: { readonly format?: number; readonly clockJumps?: readonly ClockJump[] } | null },
+  view: { readonly mesh: { readonly clockJumps?: readonly ClockJump[] } | null },
   since: number,
   ms: number,
 ): number {
@@ -44,7 +42,7 @@ export function instantAfter(
     if (since >= at) continue;
     instant += byMs;
     // An event from before the jump cannot lie after it.
-    if (supports(view, "clockCorrections")) instant = Math.min(instant, at + OLD_TIME_MS_MAX);
+    instant = Math.min(instant, at + OLD_TIME_MS_MAX);
   }
   return instant + ms;
 }

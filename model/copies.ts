@@ -1,8 +1,8 @@
 import { nodeId, type NodeId } from "./ids.ts";
 
 /**
- * The holders of an artifact. From format 5 on, the record of a digest has all of them, from all its uploads. Otherwise it
- * has the changes to the first holders, which jobs and data sets name.
+ * The holders of an artifact. The record of a digest has all of them, from all its uploads. Any other has the changes to
+ * the first holders, which the job names.
  */
 export interface Copies {
   /** A digest, `resultsKey` or `logsKey`. */
@@ -10,18 +10,17 @@ export interface Copies {
   readonly added: readonly NodeId[];
   /** These have none, although they are named: another machine may have taken the name of a removed node. */
   readonly lacking: readonly NodeId[];
-  /** A holder has deleted its copy by its retention policy, so none is replaced. Format 5. */
+  /** A holder has deleted its copy by its retention policy, so none is replaced. */
   readonly isExpired?: true;
 }
 
-/** From format 4 on. */
 export interface NoteCopies {
   readonly kind: "noteCopies";
   readonly at: number;
   readonly changes: readonly { readonly id: string; readonly node: NodeId; readonly isThere: boolean }[];
   /** A node has found these changes on its disk. */
   readonly isAudit?: true;
-  /** The node has deleted these copies by its retention policy. Format 5, as `surplus`. */
+  /** The node has deleted these copies by its retention policy. */
   readonly isExpiry?: true;
   /** These copies no longer count, so that their nodes may delete them. */
   readonly surplus?: readonly { readonly id: string; readonly node: NodeId }[];
@@ -29,7 +28,7 @@ export interface NoteCopies {
   readonly forget?: readonly string[];
   /** This node leaves the mesh or was wiped, and no artifact counts on it any more. */
   readonly emptied?: NodeId;
-  /** This node has reported all its checkpoints since the restore. Format 7. */
+  /** This node has reported all its checkpoints since the restore. */
   readonly reported?: NodeId;
 }
 

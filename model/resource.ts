@@ -35,7 +35,7 @@ export function holderOfResource(key: string): string | null {
   return parts.length <= 9 ? null : parts.slice(0, -2).join("/");
 }
 
-/* The commands about them; see Command. Only from format 2 on. */
+/* The commands about them; see Command. */
 
 export type ResourceCommand = PutResource | DeleteResource;
 

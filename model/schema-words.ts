@@ -8,7 +8,7 @@ const TEXT_LENGTH_MAX = 1_048_576;
 
 export const text = z.string().max(TEXT_LENGTH_MAX);
 export const count = z.int().min(0);
-/** Slots come in eighths, so that their sums are exact. Parts exist from format 2 on. */
+/** Slots come in eighths, so that their sums are exact. */
 export const SLOT_STEP = 1 / 8;
 export const slotCount = z.number().min(0).multipleOf(SLOT_STEP);
 export const time = z.number().min(0);

@@ -232,9 +232,9 @@ const stopped = z.object({
   exits,
   /** mpirun has started no rank there; absent if that is unknown, or if the job has no mpirun. */
   noRankBegan: z.literal(true).exactOptional(),
-  /** It has written nothing but logs. From format 4 on. */
+  /** It has written nothing but logs. */
   noResults: z.literal(true).exactOptional(),
-  /** Format 9. Absent if it had not started. */
+  /** Absent if it had not started. */
   savers: z.enum(SAVERS_ENDS).exactOptional(),
 });
 
@@ -264,7 +264,7 @@ export const partReport = z.discriminatedUnion("kind", [
     survey,
     image: resolvedImage.exactOptional(),
     restoreMs: count.exactOptional(),
-    /** For how long it waited for code, data, inputs, environment and image, beside the restore. Format 7. */
+    /** For how long it waited for code, data, inputs, environment and image, beside the restore. */
     fetchMs: count.exactOptional(),
     interfaces: interfaces.exactOptional(),
   }),
@@ -274,27 +274,26 @@ export const partReport = z.discriminatedUnion("kind", [
     reason: text,
     survey,
     outage: z.enum(["engine", "registry", "code", "storage", "pool"]).exactOptional(),
-    /** Format 7. */
     blame: z.enum(IMAGE_BLAMES).exactOptional(),
-    /** Its disk lacks the space for the part's copies, which need this much. With `outage`, other jobs will free it. Format 9. */
+    /** Its disk lacks the space for the part's copies, which need this much. With `outage`, other jobs will free it. */
     neededBytes: count.exactOptional(),
   }),
   /** When the job had saved its work (Unix ms, by the node's clock), and how long that took if it has marked the beginning. */
   z.object({
     kind: z.literal("saved"),
     at: time,
-    /** Format 9. A named mark is found late, so its save may lack the work from this time on. */
+    /** A named mark is found late, so its save may lack the work from this time on. */
     unsavedFrom: time.exactOptional(),
     tookMs: count.exactOptional(),
   }),
   /** All tasks of the part ended by themselves; its processes may not all be gone yet. */
   z.object({ kind: z.literal("exited"), exits }),
-  /** No process of the part is left, its GPUs were checked, and its files are on the node's disk. Format 7. */
+  /** No process of the part is left, its GPUs were checked, and its files are on the node's disk. */
   z.object({ kind: z.literal("released") }),
   /** The reading comes from the first node of a trial that has a metric. */
   stopped.extend({
     reading: metricReading.exactOptional(),
-    /** From the end of its last process until its files were safe. Format 7. */
+    /** From the end of its last process until its files were safe. */
     copyMs: count.exactOptional(),
   }),
 ]);
@@ -342,21 +341,21 @@ export const attempt = z.object({
   onNodeLost: z.enum(NODE_LOSS_RULES),
   /** The newest earlier attempt whose ranks had started: this one can continue from its output. Null for none. */
   previous: z.int().min(1).nullable(),
-  /** The format that was in force then, by which all of its nodes go until it ends; absent before format 3. */
+  /** The format that was in force then, by which all of its nodes go until it ends; absent if unknown. */
   format: count.exactOptional(),
   /** Its pool's settings for jobs when it was placed, and their version; absent for none. */
   pool: jobSettings.extend({ version: count }).exactOptional(),
-  /** Format 6. The image that its nodes must use; absent if each resolves the name itself. */
+  /** The image that its nodes must use; absent if each resolves the name itself. */
   image: resolvedImage.exactOptional(),
-  /** Format 6. Its nodes ask the registry for the tag, because they had different digests. */
+  /** Its nodes ask the registry for the tag, because they had different digests. */
   refreshImage: z.literal(true).exactOptional(),
   /** The checkpoint with which it begins; absent for none. */
   from: checkpointRecord.exactOptional(),
-  /** Format 5. Warns that a node cannot mount the shared working directory, and falls back to its own copy. */
+  /** Warns that a node cannot mount the shared working directory, and falls back to its own copy. */
   notShared: text.exactOptional(),
-  /** Format 5. Its program makes the checkpoint directory itself, so an empty one is removed. */
+  /** Its program makes the checkpoint directory itself, so an empty one is removed. */
   omitsDirectory: z.literal(true).exactOptional(),
-  /** Its program is not told of that checkpoint. Format 4, as `restoreMs`. */
+  /** Its program is not told of that checkpoint. */
   startsOver: z.literal(true).exactOptional(),
   /** The results of the jobs in `inputsFrom`; absent for none. */
   inputs: z.array(jobResults).exactOptional(),

@@ -1,5 +1,4 @@
 import { expect, it } from "vitest";
-import { FORMAT } from "../model/format.ts";
 import type { JobId } from "../model/ids.ts";
 import { activeAttempt, type JobSpec } from "../model/job/job.ts";
 import { preemptionCostOf } from "./planning/preemption-cost.ts";
@@ -61,9 +60,9 @@ it("interruptions are no longer counted as in a row once a step was saved betwee
 });
 
 /** Runs a job with snapshots. Each attempt saves some, and then is interrupted or fails. */
-function withSnapshots(format = FORMAT) {
+function withSnapshots() {
   const cluster = new TestCluster();
-  for (const name of ["dev1", "dev2", "dev3"]) cluster.register(name, { format });
+  for (const name of ["dev1", "dev2", "dev3"]) cluster.register(name);
   const job = cluster.submit(spec);
   const run = (saves: Record<string, "quiet" | "marked" | "minor">, code = 0): string | undefined => {
     cluster.skip(400_000);
@@ -112,7 +111,7 @@ it.each([
 });
 
 it("does not count a crash after a resume as an eviction", () => {
-  const { run, record } = withSnapshots(4);
+  const { run, record } = withSnapshots();
   run({ a: "quiet", b: "quiet" });
   run({}, 1);
   expect(record()).toMatchObject({ state: { kind: "queued" }, used: { evictions: 1 } });
@@ -122,15 +121,14 @@ it.each([
   { holds: "a marked save", kind: "marked", savedBytes: 100, startsOver: false },
   { holds: "one large save", savedBytes: 50e9, startsOver: false },
   { holds: "a small save that was read", savedBytes: 100, isRead: true, startsOver: false },
-  { holds: "a large save of an earlier version", startsOver: false },
+  { holds: "a large save of unknown size", startsOver: false },
   { holds: "only settings beside its logs", savedBytes: 100, startsOver: true },
   { holds: "only logs", savedBytes: 0, isRead: true, startsOver: true },
-  { holds: "any save, in a log of format 4", format: 4, startsOver: true },
 ] as const)(
   "after a failed resume from a directory with $holds, the job starts over: $startsOver",
-  ({ format = FORMAT, kind = "quiet", savedBytes, isRead, startsOver }) => {
+  ({ kind = "quiet", savedBytes, isRead, startsOver }) => {
     const cluster = new TestCluster();
-    cluster.register("dev1", { format });
+    cluster.register("dev1");
     const job = cluster.submit({ ...spec, resumeArgs: "--resume", maxRetries: 1 });
     const note = (what: object) => cluster.must({ kind: "noteCheckpoint", at: cluster.now, job, ...what });
     cluster.run(job, "dev1");

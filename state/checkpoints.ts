@@ -1,4 +1,3 @@
-import { supports } from "../model/format.ts";
 import type { Attempt, JobRecord, Outcome } from "../model/job/job.ts";
 import type { CheckpointChange, CheckpointRecord } from "../model/job/checkpoint.ts";
 import { compareAges, isDeclared, isPassedOver } from "../model/job/declared-saves.ts";
@@ -24,19 +23,16 @@ export function withCheckpoint(
   const all = [...(from?.snapshot === undefined ? others : withVerdict(others, from, "resumed")), step];
   const unused = all.filter(({ unusedBy }) => unusedBy !== undefined);
   const saves = all.filter((one) => isProgress(one) && one.verdict !== "skipped");
-  const place = attempt && supports(attempt, "forcedExports") ? "nodes" : "nodes before format 7";
   const kept = [
     step,
     // The attempt may yet turn out not to use it.
-    all.find(
-      ({ name }) => attempt !== undefined && supports(attempt, "snapshots") && name === attempt.from?.name,
-    ),
+    all.find(({ name }) => name === attempt?.from?.name),
     all.find(({ name }) => name === alsoKept?.name),
-    attempt && supports(attempt, "declaredSaves") ? all.findLast(isDeclared) : undefined,
+    attempt && all.findLast(isDeclared),
     all.find(({ name }) => name === job.resumeTest?.kept),
     unused[0],
     ...unused.slice(-NEWEST_KEPT),
-    ...pickSaves(saves, classifySave, place).kept,
+    ...pickSaves(saves, classifySave, "nodes").kept,
     all.findLast(({ verdict }) => verdict === "resumed"),
     all.findLast(({ verdict }) => verdict === "skipped"),
     // The choice may be a minor snapshot.
@@ -96,7 +92,7 @@ export function afterRefusedDirectory(
 ): Outcome | null {
   const name = job.spec.checkpoint?.path.split("/").findLast(Boolean) ?? ".";
   const isFirst = !attempt.omitsDirectory && !job.steps?.some(isProgress) && ranMs <= LOAD_MS_MAX;
-  if (!supports(attempt, "omitsDirectory") || !isFirst || name === "." || !("reason" in outcome)) return null;
+  if (!isFirst || name === "." || !("reason" in outcome)) return null;
   const words = outcome.reason.split(/\/?(?:[\s'"`‘’():,]|$)/);
   const namesIt = words.some((word) => `/${word}`.endsWith(`/${name}`));
   if (!namesIt || !/(?<!not )\bexists\b/i.test(outcome.reason)) return null;

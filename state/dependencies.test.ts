@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { FORMAT } from "../model/format.ts";
 import type { JobId } from "../model/ids.ts";
 import { memberId } from "../model/job/job-array.ts";
 import { DEPENDENCY_RULES, type Dependency } from "../model/job/job.ts";
@@ -55,9 +54,9 @@ const cases: readonly Case[] = [
 
 const HOUR_MS = 3_600_000;
 
-function cluster(format = FORMAT): TestCluster {
+function cluster(): TestCluster {
   const made = new TestCluster();
-  made.register("n1", { format });
+  made.register("n1");
   return made;
 }
 
@@ -122,15 +121,6 @@ describe("a job that waits for one", () => {
       expect(on.job(last).state).toMatchObject({ kind: "cancelled", reason });
     });
   }
-
-  it("behaves as before while the mesh has a daemon that knows only the old rule", () => {
-    const on = cluster(1);
-    const first = on.submit();
-    const skipped = on.submit({ after: [{ rule: "afternotok", job: first }] });
-    const waiting = followersOf(on, skipped);
-    run(on, first, 0);
-    expect(free(on, waiting)).toEqual(["after", "afternotok"]);
-  });
 });
 
 describe("afterstart", () => {
@@ -141,7 +131,7 @@ describe("afterstart", () => {
   };
 
   it("holds from the start of the ranks on, also after a lost node, and releases no other rule", () => {
-    const on = cluster(3);
+    const on = cluster();
     const job = on.submit();
     const early = follow(on, job);
     const both = on.submit({
@@ -161,7 +151,7 @@ describe("afterstart", () => {
   });
 
   it("holds for a job that was cancelled, by a user or by its own dependency", () => {
-    const on = cluster(3);
+    const on = cluster();
     const job = on.submit();
     const skipped = on.submit({ after: [{ rule: "afterok", job }] });
     const waiting = [follow(on, job), follow(on, skipped)];
@@ -170,7 +160,7 @@ describe("afterstart", () => {
   });
 
   it.each(["starts", "is cancelled"])("holds for an array when its last task %s", (event) => {
-    const on = cluster(3);
+    const on = cluster();
     on.register("n2");
     const array = on.submitArray(2);
     const [ofAll, ofFirst] = [follow(on, array), follow(on, memberId(array, 0))];

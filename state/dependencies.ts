@@ -1,4 +1,3 @@
-import { supports } from "../model/format.ts";
 import type { JobId } from "../model/ids.ts";
 import { contains, indexesOf, indexSet, without } from "../model/index-set.ts";
 import { memberId, memberOf, toTaskDependency, type JobArray } from "../model/job/job-array.ts";
@@ -28,7 +27,7 @@ export function endOf(view: StateView, id: JobId): "open" | End | undefined {
   const sweep = view.sweeps.get(id);
   if (sweep !== undefined) {
     if (!isOver(view, sweep)) return "open";
-    if (supports(view, "sweepDependencies") && isSkipped(view, sweep)) return "skipped";
+    if (isSkipped(view, sweep)) return "skipped";
     return whySweepFailed(view, sweep) === null ? "succeeded" : "failed";
   }
   const array = view.array(id);
@@ -102,8 +101,6 @@ export function brokenDependency(view: StateView, spec: JobSpec): string | null 
     const { array, index } = dependency.member ?? {};
     if (array !== undefined && view.job(dependency.job)?.spec.member?.array !== array)
       return `array ${array} has no task ${index}`;
-    if (view.sweeps.has(dependency.job) && !supports(view, "pipelines"))
-      return `cannot wait for sweep ${dependency.job}: some nodes run an older gpumesh; upgrade them: gpumesh mesh upgrade`;
     if (view.sweeps.has(dependency.job) && dependency.rule === "afterstart")
       return `afterstart takes a job or an array, but ${dependency.job} is a sweep`;
     const end = endOf(view, dependency.job);
@@ -222,7 +219,7 @@ function goOn(state: State, { dependent, target, progress, at }: TargetProgress)
   const outcome = broken ?? pinBestTrials(state, asked);
   const isCancelled = typeof outcome === "string";
   const [spec, reason] = isCancelled ? [asked, outcome] : [outcome, ""];
-  const why = { reason, ...(supports(state, "skippedJobs") ? { skipped: true as const } : {}) };
+  const why = { reason, skipped: true } as const;
   if (array !== undefined) {
     const { waitsFor: _, ...others } = array;
     state.putArray({
@@ -258,6 +255,5 @@ function neverHolds(view: StateView, { rule, job }: Dependency, end: End): strin
   const sweep = view.sweeps.get(job);
   const cause = sweep && end === "failed" && whySweepFailed(view, sweep);
   const ended = `${sweep ? "sweep" : "job"} ${job} ${WHAT_ENDED[end]}`;
-  const never = supports(view, "poolRules") ? "can never be satisfied" : "can not hold";
-  return `${rule}:${job} ${never}: ${ended}${cause ? ` (${cause})` : ""}`;
+  return `${rule}:${job} can never be satisfied: ${ended}${cause ? ` (${cause})` : ""}`;
 }

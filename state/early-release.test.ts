@@ -60,7 +60,6 @@ it("a job keeps its node for its own next attempt, and for a job that depends on
 
 it.each<[string, Partial<JobSpec>, TestMachine]>([
   ["on a spot node", {}, { spot: true }],
-  ["in a mesh with an older daemon", {}, { format: 6 }],
   ["with outputs.keep", { outputs: { keep: 2 } }, {}],
 ])("a job copies first %s", (_, spec, machine) => {
   const { cluster, job, mayRelease } = runJob(spec, machine);

@@ -1,4 +1,3 @@
-import { supports } from "../model/format.ts";
 import type { NodeId } from "../model/ids.ts";
 import type { JobRecord } from "../model/job/job.ts";
 import { isResumeTest } from "../model/job/preemption.ts";
@@ -15,7 +14,7 @@ export function mayReleaseEarly(view: StateView, job: JobRecord, node: NodeId): 
   const { state, spec } = job;
   if (state.kind !== "terminating" || spec.checkpoint === undefined) return false;
   // The next job could change output directories before they are copied.
-  if (!supports(state.attempt, "earlyRelease") || (spec.outputs?.keep ?? 1) > 1) return false;
+  if ((spec.outputs?.keep ?? 1) > 1) return false;
   if (isAboutToGo(view, node)) return false;
   const { outcome } = state;
   if (isResumeTest(outcome)) return false;

@@ -8,7 +8,6 @@ import {
   withLoss,
 } from "./last-preemption.ts";
 import { defined } from "../model/defined.ts";
-import { supports } from "../model/format.ts";
 import { secondsOf } from "../model/queueing/account.ts";
 import { choiceOf, specBy } from "../model/job/alternatives.ts";
 import type { Used } from "../model/job/day-sums.ts";
@@ -83,8 +82,8 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
 
   charge(state, job, at);
   const checked = withdrawUnprovenSave({ ...job, state: next });
-  const stopped = withStopEvidence(concludePreemption(state, checked), at);
-  const ended = concludeChoice(state, stopped, next.attempt, next.outcome);
+  const stopped = withStopEvidence(concludePreemption(checked), at);
+  const ended = concludeChoice(stopped, next.attempt, next.outcome);
   const nodes = next.attempt.parts.map((part) => part.node);
   const noRankBegan = next.attempt.parts.every(({ progress }) => "noRankBegan" in progress);
   const afterLaunch = noRankBegan ? vainLaunch(job, at, next.attempt, next.outcome) : null;
@@ -99,10 +98,10 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
     refusal ??
     fallback?.outcome ??
     stalledAtTimeLimit(job, next.outcome) ??
-    withLoss(state, ended, next.outcome);
+    withLoss(ended, next.outcome);
   if (outcome.kind === "succeed") learnFrom(state, job, nodes, at);
   if (failed && outcome.kind === "fail") noteFailure(state, failed.node, job.id);
-  const { format, from } = next.attempt;
+  const { from } = next.attempt;
   const past: PastAttempt = {
     number: next.attempt.number,
     placedAt: next.attempt.placedAt,
@@ -111,11 +110,11 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
     nodes,
     ...choiceOf(job.spec),
     ...(next.attempt.survey === undefined ? {} : { survey: next.attempt.survey }),
-    ...(!supports({ format }, "attemptFormat") || from === undefined ? {} : { resumedFromAt: from.at }),
+    ...(from === undefined ? {} : { resumedFromAt: from.at }),
     ...(noRankBegan ? { noRankBegan } : {}),
     ...(afterLaunch === null ? {} : { launchFailed: true }),
     ...(refusal && { refusedDirectory: true }),
-    ...(supports(state, "deletionGate") && describeFiles(ended, next.attempt)),
+    ...describeFiles(ended, next.attempt),
     ...idleTimesOf(next.attempt, next.startedAt, at),
     outcome,
   };
@@ -123,11 +122,8 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
   const items = tallyItems(state, job, next.attempt, past);
   if (past.startedAt !== null && outcome.kind !== "retry")
     for (const node of nodes) passProbation(state, node);
-  const used = usedAfter(job, past, fallback !== null && supports(state, "snapshots"));
-  const hasSavedAll = supports(state, "declaredSaves")
-    ? hasSavedOnNotice(ended)
-    : job.spec.savesOnNotice === true;
-  const spent = spentBy(job, used, outcome, hasSavedAll);
+  const used = usedAfter(job, past, fallback !== null);
+  const spent = spentBy(job, used, outcome, hasSavedOnNotice(ended));
   const goodput = goodputUntil(state, ended, at, unsavedFrom(ended, past, spent));
   const back = findReturn(ended);
   const destination = outcome.kind === "retry" ? (back?.parts ?? destinationOf(ended)) : undefined;
@@ -135,13 +131,14 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
   moveJob(state, {
     ...concluded,
     ...tally(job, outcome),
-    ...countPreemption(state, ended, at),
+    ...countPreemption(ended, at),
     ...items,
     ...(fallback && { steps: fallback.steps }),
-    ...(supports(state, "usage") ? { ...spent, used: { ...used, ...goodput } } : {}),
+    ...spent,
+    used: { ...used, ...goodput },
     spec: outcome.kind === "retry" && destination === undefined ? specBy(job.spec) : job.spec,
     state: afterwards(outcome, at, destination, back?.freeAt),
-    ...withPastAttempt(state, job, past),
+    ...withPastAttempt(job, past),
   });
   if (hasPreempted && hasFailedToStart(next.attempt, past))
     chargeVainPreemption(state, job, {
@@ -163,14 +160,10 @@ function describeFiles(
   });
 }
 
-function withPastAttempt(
-  state: State,
-  job: JobRecord,
-  past: PastAttempt,
-): Pick<JobRecord, "history" | "older"> {
+function withPastAttempt(job: JobRecord, past: PastAttempt): Pick<JobRecord, "history" | "older"> {
   const history = remembered([...job.history, past]);
   const dropped = job.history.filter((one) => one.startedAt !== null && !history.includes(one));
-  if (dropped.length === 0 || !supports(state, "deletionGate")) return { history };
+  if (dropped.length === 0) return { history };
   return { history, older: [...(job.older ?? []), ...dropped.map(withoutReason)] };
 }
 

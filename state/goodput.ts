@@ -1,4 +1,3 @@
-import { supports } from "../model/format.ts";
 import { sumGoodput, type Goodput } from "../model/metrics/goodput.ts";
 import { thousandthsEach, WHOLE_GPU } from "../model/job/gpu-part.ts";
 import type { JobSummary, Part } from "../model/job/job.ts";
@@ -6,7 +5,7 @@ import { machinePrice } from "../model/pool/choice.ts";
 import type { StateView } from "./state-view.ts";
 
 /**
- * Where the job's time went up to `at`, with its present attempt. Empty if it ran before format 4.
+ * Where the job's time went up to `at`, with its present attempt. Empty if that of its earlier attempts is unknown.
  *
  * @param unsavedFrom the attempt ends, and its work since this time (Unix ms) must be done again
  */
@@ -18,8 +17,8 @@ export function goodputUntil(
 ): { readonly goodput?: Goodput } {
   const { state, used } = job;
   if (!("attempt" in state)) return sumGoodput(used?.goodput);
-  const { placedAt, restoreMs = 0, absences, parts, format = 0 } = state.attempt;
-  if (!supports({ format }, "goodput") || (used !== undefined && used.goodput === undefined)) return {};
+  const { placedAt, restoreMs = 0, absences, parts } = state.attempt;
+  if (used !== undefined && used.goodput === undefined) return {};
   const startedAt = (state.kind === "starting" ? null : state.startedAt) ?? at;
   const { pausedAt = at, pausedMs: overMs = 0, resumedAt = 0, lastMs = 0 } = absences ?? {};
   const ranMs = Math.max(0, at - startedAt);

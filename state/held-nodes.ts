@@ -4,7 +4,6 @@ import { hasShortLimit, SHORT_MS_MAX } from "../model/job/short-job.ts";
 import { representatives } from "./indexes/order-index.ts";
 import type { PlanView } from "./planning/what-if.ts";
 import { isLessUrgent } from "./preemption.ts";
-import { supports } from "../model/format.ts";
 
 /** So long after its time, a return becomes an ordinary future reservation. */
 export const RETURN_OVERDUE_MS = 30 * 60_000;
@@ -63,10 +62,9 @@ function listShortJobs(view: View, victim: JobRecord): readonly JobRecord[] {
 
 /** The short jobs that still prepare while this one waits to return, each with the time (Unix ms) by which it must start. */
 export function listStartLimits(
-  view: View & Pick<PlanView, "mesh">,
+  view: View,
   victim: JobRecord,
 ): readonly { readonly job: JobRecord; readonly startsBy: number }[] {
-  if (!supports(view, "vainPreemptions")) return [];
   return listShortJobs(view, victim).flatMap((job) =>
     job.state.kind === "starting"
       ? { job, startsBy: job.state.attempt.placedAt + (job.spec.maxRunSeconds ?? 0) * 1_000 }

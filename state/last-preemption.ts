@@ -1,11 +1,4 @@
-import { supports } from "../model/format.ts";
-import {
-  findMarking,
-  isPassedOver,
-  isDeclared,
-  lastDeclaredAt,
-  takesSnapshots,
-} from "../model/job/declared-saves.ts";
+import { findMarking, isDeclared, lastDeclaredAt, takesSnapshots } from "../model/job/declared-saves.ts";
 import type { ReturnReservation } from "../model/job/job-reservation.ts";
 import { activeAttempt, type JobRecord, type Outcome, type ReservedPart } from "../model/job/job.ts";
 import { isReturning } from "../model/job/short-job.ts";
@@ -17,12 +10,7 @@ import { formatInstant } from "../model/text/instant.ts";
 import { span } from "../model/text/span.ts";
 import { memoryRequestedBy } from "./capacity.ts";
 import { isProgress } from "./checkpoints.ts";
-import { concludeBefore8, describeLossBefore8 } from "./legacy/preemption-loss.ts";
-import type { StateView } from "./state-view.ts";
-import { chooseBefore9, hasSavedOnNoticeBefore9 } from "./legacy/stops.ts";
 import { findWorstEnd, mayHaveSaved, type SaversEnd } from "../model/job/savers.ts";
-
-type View = Pick<StateView, "mesh">;
 
 /** A resume test is a preemption without a rule, and with a record of its own. */
 type Stop = LastPreemption | ResumeTest;
@@ -40,22 +28,19 @@ function findOngoing(job: JobRecord): Stop | undefined {
 }
 
 /** The job whose attempt has just ended, with what its preemption has cost in the end. */
-export function concludePreemption(view: View, job: JobRecord): JobRecord {
+export function concludePreemption(job: JobRecord): JobRecord {
   const { state } = job;
   const preempted = findStop(job);
   if (state.kind !== "terminating" || preempted === undefined) return job;
-  if ("rule" in preempted && !supports(view, "declaredSaves")) return concludeBefore8(job, preempted);
   const declaredAt = lastDeclaredAt(job);
   const markedAt = declaredAt === job.mark?.at ? (job.mark?.unsavedFrom ?? declaredAt) : declaredAt;
   const savedAt = hasSavedOnNotice(job) ? preempted.at : markedAt;
   const lostMs = Math.max(0, preempted.at - (savedAt ?? state.startedAt ?? preempted.at));
-  const isLabelled = supports(state.attempt, "resumeChoice") || job.steps?.some(isPassedOver) === true;
-  const resuming = isLabelled ? job : chooseBefore9(job, preempted);
-  if (!("rule" in preempted)) return { ...resuming, resumeTest: { ...preempted, lostMs } };
+  if (!("rule" in preempted)) return { ...job, resumeTest: { ...preempted, lostMs } };
   const unsavedInARow = savedAt === undefined ? preempted.unsavedInARow : 0;
-  const isUnknown = supports(state.attempt, "resumeChoice") && findSaversEnd(job) === "unknown";
+  const isUnknown = findSaversEnd(job) === "unknown";
   return {
-    ...resuming,
+    ...job,
     preempted: { ...preempted, lostMs, unsavedInARow, ...(isUnknown && { hasUnknownExit: true }) },
   };
 }
@@ -64,7 +49,6 @@ export function concludePreemption(view: View, job: JobRecord): JobRecord {
 export function hasSavedOnNotice(job: JobRecord): boolean {
   const { state, spec, steps = [] } = job;
   if (!declaresSaveOnNotice(spec) || state.kind !== "terminating" || state.startedAt === null) return false;
-  if (!supports(state.attempt, "resumeChoice")) return hasSavedOnNoticeBefore9(job);
   // Nobody sees a save outside a checkpoint directory.
   if (spec.checkpoint === undefined) return findSaversEnd(job) === "exited";
   return steps.some(({ attempt, onNotice }) => attempt === job.attempts && onNotice === true);
@@ -91,11 +75,10 @@ export function withdrawUnprovenSave(job: JobRecord): JobRecord {
 }
 
 /** Adds to the reason of a preemption how much work it has cost. */
-export function withLoss(view: View, job: JobRecord, outcome: Outcome): Outcome {
+export function withLoss(job: JobRecord, outcome: Outcome): Outcome {
   const preempted = findOngoing(job);
   if (preempted === undefined || outcome.kind !== "retry") return outcome;
-  const describe = supports(view, "declaredSaves") ? describeLoss : describeLossBefore8;
-  return { ...outcome, reason: `${outcome.reason}; ${describe(job, preempted)}` };
+  return { ...outcome, reason: `${outcome.reason}; ${describeLoss(job, preempted)}` };
 }
 
 function describeLoss(job: JobRecord, preempted: Stop): string {
@@ -106,10 +89,7 @@ function describeLoss(job: JobRecord, preempted: Stop): string {
   const condition = takesSnapshots(spec) ? "" : ", if the program loads its save";
   if (lostMs === 0) return `no work was lost${condition}`;
   const unsaved = `${span(lostMs)} of work was not saved${condition}`;
-  const isFromMark =
-    takesSnapshots(spec) && supports(activeAttempt(job) ?? {}, "resumeChoice")
-      ? findMarking(steps) === "active"
-      : isStopAtMark(job, preempted);
+  const isFromMark = takesSnapshots(spec) ? findMarking(steps) === "active" : isStopAtMark(job, preempted);
   if (isFromMark) return unsaved;
   const declaredAt = lastDeclaredAt(job);
   const undeclared = `it declared no save in its last ${span(lostMs)}`;

@@ -1,5 +1,4 @@
-/** The save that a stopping attempt makes in its grace period, and what the loss of a node means for it. From format 8 on. */
-import { supports } from "../model/format.ts";
+/** The save that a stopping attempt makes in its grace period, and what the loss of a node means for it. */
 import { takesSnapshots } from "../model/job/declared-saves.ts";
 import { withWarning } from "../model/job/job-warning.ts";
 import type { JobRecord, JobSpec, JobState } from "../model/job/job.ts";
@@ -10,7 +9,7 @@ type Terminating = Extract<JobState, { readonly kind: "terminating" }>;
 
 /** The grace period in which the attempt may write a last checkpoint; 0 for none. */
 export function lastSaveMs(spec: JobSpec, { attempt, startedAt, outcome, graceMs }: Terminating): number {
-  if (!supports(attempt, "newestSaves") || spec.checkpoint === undefined || startedAt === null) return 0;
+  if (attempt.cannotContinue || spec.checkpoint === undefined || startedAt === null) return 0;
   return graceMs ?? (savesItsWork(outcome) ? stopGraceMs(spec) : 0);
 }
 

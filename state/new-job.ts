@@ -1,9 +1,8 @@
 import type { SubmitJob } from "../model/command.ts";
-import { supports } from "../model/format.ts";
 import { onFileServers } from "../model/data/file-server.ts";
 import { UNTRIED, type JobRecord, type JobSpec, type Submission, type Wait } from "../model/job/job.ts";
 import { findDataSet } from "../model/data/data-set.ts";
-import { confineByName } from "../model/users/legacy-confinement.ts";
+import { confineByName } from "../model/users/confinement-by-name.ts";
 import { nextJob } from "./numbering.ts";
 import type { StateView } from "./state-view.ts";
 
@@ -27,7 +26,7 @@ export function withVersions({ mesh }: Pick<StateView, "mesh">, spec: JobSpec): 
     const found = findDataSet(mesh, one.name, spec.workspace);
     if (one.upload || found === undefined) return one;
     // A rerun comes with the version that the earlier job read.
-    if (supports({ mesh }, "resume") && one.content !== undefined && one.content.id !== found.id) return one;
+    if (one.content !== undefined && one.content.id !== found.id) return one;
     const { id, bytes, nodes, tree } = found;
     return {
       ...one,

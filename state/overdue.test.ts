@@ -57,12 +57,10 @@ it("does not requeue a job at its deadline", () => {
   expect(cluster.job(job).state).toMatchObject({ kind: "failed", exitCode: 124 });
 });
 
-it.each([
-  [2, "it ran for longer than the 60 s that it may (maxWallClockTime)"],
-  [3, "time limit (60 s) exceeded (maxWallClockTime)"],
-])("stores the reason that all voters of format %i store", (format, reason) => {
+it("names the time limit that a job has exceeded", () => {
+  const reason = "time limit (60 s) exceeded (maxWallClockTime)";
   const cluster = new TestCluster();
-  cluster.register("dev1", { format });
+  cluster.register("dev1");
   const job = cluster.submit({ maxRunSeconds: 60 });
   cluster.run(job, "dev1");
   reachLimit(cluster, job);

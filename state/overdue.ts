@@ -1,12 +1,10 @@
 import type { ApplyResult, EndOverdue } from "../model/command.ts";
-import { supports } from "../model/format.ts";
 import type { JobRecord, JobSpec, Outcome } from "../model/job/job.ts";
 import { poolRules } from "../model/pool/pool-rules.ts";
 import { span } from "../model/text/span.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import { OVERDUE_EXIT_CODE, runsUntil, stopGraceMs, stopsAt } from "../model/job/time-limits.ts";
 import { settle, terminating } from "./finish.ts";
-import { formatOf } from "./format.ts";
 import { APPLIED, stale } from "./refusal.ts";
 import type { StateView } from "./state-view.ts";
 import type { State } from "./state.ts";
@@ -41,7 +39,7 @@ export function endOverdue(state: State, command: EndOverdue): ApplyResult {
   const until = withNotice === true ? stopsAt(job) : limit;
   if (limit === null || until === null || until > at)
     return stale(`no limit ends attempt ${attempt} of job ${id} now`);
-  const outcome = overdueOutcome(job.spec, limit, at, formatOf(state));
+  const outcome = overdueOutcome(job.spec, limit, at);
   const grace = withNotice === true ? { graceMs: stopGraceMs(job.spec) } : {};
   settle(state, job, { ...terminating(job.state, job.state.attempt, outcome), ...grace }, at);
   return APPLIED;
@@ -49,7 +47,7 @@ export function endOverdue(state: State, command: EndOverdue): ApplyResult {
 
 /** The time that the attempt may prepare; Infinity unless it is starting. The job's own time limit counts only the run. */
 export function preparationLimitMs(view: Pick<StateView, "mesh">, { state, spec }: JobRecord): number {
-  if (state.kind !== "starting" || !supports(view, "preparationLimits")) return Infinity;
+  if (state.kind !== "starting") return Infinity;
   return (poolRules(view.mesh, spec.pool).limits.timeSeconds ?? Infinity) * 1_000;
 }
 
@@ -58,15 +56,11 @@ function overdueOutcome(
   { deadline, maxRunSeconds, onTimeLimit }: JobSpec,
   limit: number,
   at: number,
-  format: number,
 ): Outcome {
   const fail = (reason: string): Outcome => ({ kind: "fail", exitCode: OVERDUE_EXIT_CODE, reason });
   if (deadline !== undefined && (limit === deadline || limit > at))
     return fail(`it was not over by its deadline, ${formatInstant(deadline)}`);
   if (onTimeLimit === "requeue")
     return { kind: "retry", cause: { kind: "timeLimit" }, reason: `time limit (${maxRunSeconds} s) reached` };
-  // The reason is stored, so voters of all versions must word it alike.
-  return supports({ format }, "timeLimitRequeue")
-    ? fail(`time limit (${maxRunSeconds} s) exceeded (maxWallClockTime)`)
-    : fail(`it ran for longer than the ${maxRunSeconds} s that it may (maxWallClockTime)`);
+  return fail(`time limit (${maxRunSeconds} s) exceeded (maxWallClockTime)`);
 }

@@ -1,4 +1,3 @@
-import { supports } from "../model/format.ts";
 import type { JobId } from "../model/ids.ts";
 import { isOnSharedStorage } from "../model/job/declared-saves.ts";
 import type { JobRecord } from "../model/job/job.ts";
@@ -9,7 +8,7 @@ import { moveJob } from "./transition.ts";
 /** Notes which attempts could take each other's saves for their marks, now that this job runs. That holds until they end. */
 export function noteOverlaps(state: State, id: JobId): void {
   const job = state.liveJob(id);
-  if (job === undefined || !supports(state, "resumeChoice") || !isOnSharedStorage(job.spec)) return;
+  if (job === undefined || !isOnSharedStorage(job.spec)) return;
   const others = [...state.activeJobs()]
     .filter((other) => other.id !== id && other.state.kind !== "starting")
     .toSorted((one, other) => one.id - other.id);

@@ -1,6 +1,5 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { FORMAT } from "../model/format.ts";
 import { nodeId } from "../model/ids.ts";
 import { activeAttempt, type JobSpec } from "../model/job/job.ts";
 import { pausedParts } from "../model/job/pause.ts";
@@ -46,7 +45,6 @@ describe("the wait for a lost node", () => {
     ["no longer than the attempt has run", {}, { ranMs: 19_000 }, [20_000]],
     ["what the job asks for", { nodeTimeout: "20m" }, { spot: true }, [1_200_000]],
     ["nothing with a timeout of 0", { nodeTimeout: "0s" }, {}, []],
-    ["nothing while the mesh has older daemons", {}, { format: 3 }, []],
   ])("is %s", (_, spec, machine, expected) => {
     const { cluster, waits, state } = running(spec, machine);
     cluster.expire("b");
@@ -185,20 +183,19 @@ describe("a job that loses a node in its grace period", () => {
     cluster.must({ kind: "changeJob", ...request, change: { kind: "requeue" } });
   }
 
-  function stopping(spec: Partial<JobSpec> = SAVING, format = FORMAT): Scene {
-    const scene = running(spec, { format });
+  function stopping(spec: Partial<JobSpec> = SAVING): Scene {
+    const scene = running(spec);
     requeue(scene);
     scene.cluster.expire("b");
     return scene;
   }
 
   it.each([
-    ["for the grace period", SAVING, 8, [60_000]],
-    ["no longer than its node timeout", { ...SAVING, nodeTimeout: "5s" }, 8, [5_000]],
-    ["only with a checkpoint directory", {}, 8, []],
-    ["only from format 8 on", SAVING, 7, []],
-  ])("waits %s", (_, spec, format, expected) => {
-    expect(stopping(spec, format).waits()).toEqual(expected);
+    ["for the grace period", SAVING, [60_000]],
+    ["no longer than its node timeout", { ...SAVING, nodeTimeout: "5s" }, [5_000]],
+    ["only with a checkpoint directory", {}, []],
+  ])("waits %s", (_, spec, expected) => {
+    expect(stopping(spec).waits()).toEqual(expected);
   });
 
   it("needs the stop of a node that is back, and has no warning", () => {
@@ -233,7 +230,7 @@ describe("a job that loses a node in its grace period", () => {
   });
 
   it("does not wait for a node that was lost before the order to stop", () => {
-    const scene = running(SAVING, { format: 8 });
+    const scene = running(SAVING);
     scene.cluster.expire("b");
     requeue(scene);
     expect(scene.waits()).toEqual([]);

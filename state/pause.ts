@@ -1,6 +1,5 @@
-/** The rules for attempts whose nodes are away: see docs/internals/fencing.md. They hold for attempts of format 4 or later. */
-import { supports } from "../model/format.ts";
-import type { Absences, Attempt, JobRecord, JobSpec, JobState, Part } from "../model/job/job.ts";
+/** The rules for attempts whose nodes are away: see docs/internals/fencing.md. */
+import type { Absences, Attempt, JobRecord, JobState, Part } from "../model/job/job.ts";
 import { nodeTimeoutMs, pausedParts } from "../model/job/pause.ts";
 import type { NodeRecord } from "../model/node/node.ts";
 import { NOTICE_FAULTS } from "../model/node/notice.ts";
@@ -51,7 +50,7 @@ export function withPausedPart(attempt: Attempt, { node }: Part, waitMs: number,
 /** Notes that a node of the attempt is back. Its ranks were paused meanwhile, also if no leader knew of that. */
 export function afterReturn(current: Active, at: number, absentMs: number): Active {
   const { attempt } = current;
-  if (current.kind === "starting" || current.startedAt === null || !canPause(attempt)) return current;
+  if (current.kind === "starting" || current.startedAt === null) return current;
   const before = attempt.absences ?? NO_ABSENCES;
   const excusedUntil = at + excusedMs(absentMs);
   const leftAt = Math.max(at - absentMs, before.resumedAt ?? current.startedAt);
@@ -71,32 +70,16 @@ export function reviewAbsences(view: StateView, job: JobRecord, next: Active, at
   return { ...reviewed, attempt: withPauseEnded(reviewed.attempt, at) };
 }
 
-/**
- * Whether a job whose ranks have succeeded still needs its nodes. They sync the files in its own folder, and replicate
- * the outputs of a map's task or of a job with `outputs.keep`.
- */
-export function savesOutputs({ items, outputs }: JobSpec, attempt: Attempt): boolean {
-  return supports(attempt, "syncedResults") || items !== undefined || (outputs?.keep ?? 1) > 1;
-}
-
 /** The attempt runs, or makes its last save, or its ranks have succeeded and its nodes still save their outputs. */
 export function isWorthWaiting({ spec }: JobRecord, current: Active): boolean {
-  if (!canPause(current.attempt)) return false;
   if (current.kind !== "terminating") return current.kind === "running";
-  if (current.outcome.kind !== "succeed") return awaitsLastSave(spec, current);
-  const hasVolumes = (spec.volumes ?? current.attempt.volumes) !== undefined;
-  return hasVolumes || savesOutputs(spec, current.attempt);
+  return current.outcome.kind === "succeed" || awaitsLastSave(spec, current);
 }
 
 /** Ranks that were paused before the order to stop have begun no last save. */
 function keepsWaits(before: JobRecord, next: Terminating): boolean {
   const isNewStop = before.state.kind !== "terminating" && next.outcome.kind !== "succeed";
   return !isNewStop && isWorthWaiting(before, next);
-}
-
-/** The shims of older attempts kill their ranks at the deadline. */
-function canPause({ format = 0 }: Attempt): boolean {
-  return supports({ format }, "pause");
 }
 
 /** For how long after a node's return a failure uses no retry. */

@@ -1,16 +1,13 @@
-import { supports } from "../model/format.ts";
 import { thousandthsEach, WHOLE_GPU } from "../model/job/gpu-part.ts";
 import type { JobRecord } from "../model/job/job.ts";
 import { isPreemption } from "../model/job/preemption.ts";
-import type { StateView } from "./state-view.ts";
 
 type Sums = Pick<JobRecord, "preemptionSums">;
 
 /** Counts the attempt that ends at `at` (Unix ms), if it was preempted. The job has passed `concludePreemption`. */
-export function countPreemption(view: Pick<StateView, "mesh">, job: JobRecord, at: number): Sums {
+export function countPreemption(job: JobRecord, at: number): Sums {
   const { state, spec, preempted, preemptionSums = [] } = job;
   if (state.kind !== "terminating" || !isPreemption(state.outcome)) return {};
-  if (!supports(view, "preemptionSums")) return {};
   const devices = state.attempt.parts.flatMap(({ gpus }) => gpus).length;
   const gpuSeconds = (ms: number): number =>
     Math.round((ms * devices * thousandthsEach(spec.shape)) / (WHOLE_GPU * 1_000));

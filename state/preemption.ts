@@ -65,16 +65,10 @@ export const stopCostMs = memoize(
   (job: JobRecord): number => checkpointCostMs(job) + measurePreparationMs(job),
 );
 
-/** Whether the job runs on GPUs that were reserved for the next attempt of the waiting one. */
-export function isOnReservationOf(job: JobRecord, waiting: JobRecord): boolean {
-  const hosts = activeAttempt(job)?.backfills ?? [];
-  return hosts.some((host) => host.job === waiting.id && host.attempt === waiting.attempts);
-}
-
 /** Whether the job runs on the reservation of a job that still waits. */
 export function isOnReservation(view: Pick<StateView, "liveJob">, job: JobRecord): boolean {
-  const hosts = (activeAttempt(job)?.backfills ?? []).flatMap((host) => view.liveJob(host.job) ?? []);
-  return hosts.some((host) => isOnReservationOf(job, host));
+  const hosts = activeAttempt(job)?.backfills ?? [];
+  return hosts.some((host) => view.liveJob(host.job)?.attempts === host.attempt);
 }
 
 /** Whether the stop has relied on the job's marks. */

@@ -1,28 +1,20 @@
-import { supports } from "../model/format.ts";
 import {
   AT_MARK_MS,
   UNSAVED_MS_MAX,
   lastDeclaredAt,
-  promisesSaves,
   saysItResumes,
   stopsOnlyAtMark,
 } from "../model/job/declared-saves.ts";
 import { activeAttempt, priorityPoints, type JobRecord, type JobSpec } from "../model/job/job.ts";
 import { findReturnTime, hasShortLimit, SHORT_MS_MAX } from "../model/job/short-job.ts";
-import {
-  isDetachedShell,
-  listPreemptors,
-  type FairRule,
-  type PreemptionRule,
-} from "../model/job/preemption.ts";
+import { isDetachedShell, listPreemptors, type PreemptionRule } from "../model/job/preemption.ts";
 import { declaresSaveOnNotice } from "../model/job/saves-on-notice.ts";
 import { stopGraceMs } from "../model/job/time-limits.ts";
 import { memoize } from "../model/memoize.ts";
 import { fairPreemptionOf } from "../model/pool/pool-rules.ts";
 import { gpusNeeded, ownerOf } from "../model/queueing/need.ts";
 import { describeProblem } from "./checkpoint-warnings.ts";
-import { mayBackfillBefore8, mayPreemptBefore8 } from "./legacy/protection.ts";
-import { stopCostMs, isOnReservationOf, isPreemptible, isPreemptibleBy, ranUntil } from "./preemption.ts";
+import { stopCostMs, isPreemptible, isPreemptibleBy, ranUntil } from "./preemption.ts";
 import { letsSmallerGo } from "./queue-order.ts";
 import type { StateView } from "./state-view.ts";
 
@@ -63,20 +55,6 @@ export function whyProtected(
   now: number,
 ): Protection | null {
   if (rule === "priority") return isPreemptibleBy(victim, job) ? null : { why: "is as urgent" };
-  const protection = whyProtectedFromEqual(view, victim, job, rule, now);
-  if (protection !== null || supports(view, "declaredSaves")) return protection;
-  return mayPreemptBefore8(view, victim, job, rule, now)
-    ? null
-    : { why: "is spared until all nodes are upgraded" };
-}
-
-function whyProtectedFromEqual(
-  view: View,
-  victim: JobRecord,
-  job: JobRecord,
-  rule: FairRule,
-  now: number,
-): Protection | null {
   if (rule === "backfill") return whyNotReclaimed(victim, job, now);
   const never = whyNeverPreempted(victim, now);
   if (never !== null) return { why: never };
@@ -121,15 +99,8 @@ export function preemptsFrom({ queuedFrom }: JobRecord): number {
 
 /** Whether the job runs on GPUs that were reserved for the waiting one, and is preempted when that one can start. */
 export function backfillsFor(job: JobRecord, waiting: JobRecord): boolean {
-  if (!isOnReservationOf(job, waiting)) return false;
-  // Before format 8, a checkpoint directory was enough to start there.
-  const wasChecked = supports(activeAttempt(job) ?? {}, "declaredSaves");
-  return wasChecked || (hasOnlyDeclaredSaves(job) && !stopsOnlyAtMark(job.spec));
-}
-
-/** Whether the job resumes from a declared save after any stop, even in a mesh that cannot discard guesses. */
-function hasOnlyDeclaredSaves(job: JobRecord): boolean {
-  return promisesSaves(job.spec) || (job.state.kind === "running" && lastDeclaredAt(job) !== undefined);
+  const hosts = activeAttempt(job)?.backfills ?? [];
+  return hosts.some((host) => host.job === waiting.id && host.attempt === waiting.attempts);
 }
 
 /**
@@ -141,7 +112,6 @@ export function mayBackfill(view: View, job: JobRecord, now: number, freeAt = In
     fairPreemptionOf(view.mesh, job.spec.pool) !== undefined &&
     isResumable(job) &&
     whyNeverPreempted(job, now) === null &&
-    (supports(view, "declaredSaves") || (hasOnlyDeclaredSaves(job) && mayBackfillBefore8(view, job, now))) &&
     (job.preempted?.unsavedInARow ?? 0) < UNSAVED_IN_A_ROW_MAX &&
     now + minRunMs(job, 0) <= freeAt
   );

@@ -1,5 +1,4 @@
 /** The checkpoint from which a job resumes. The cause of its stop does not matter. */
-import { supports } from "../model/format.ts";
 import { nodeId } from "../model/ids.ts";
 import type { Attempt, JobRecord, Outcome } from "../model/job/job.ts";
 import { isMarked, NO_SAVE_BYTES_MAX, type CheckpointRecord } from "../model/job/checkpoint.ts";
@@ -68,13 +67,7 @@ export function listCandidates(
 }
 
 /** The job whose attempt has just ended. Success declares its last snapshot. Otherwise it is told if the choice passes over newer weights. */
-export function concludeChoice(
-  view: Pick<StateView, "mesh">,
-  job: JobRecord,
-  attempt: Attempt,
-  outcome: Outcome,
-): JobRecord {
-  if (!supports(view, "resumeChoice")) return job;
+export function concludeChoice(job: JobRecord, attempt: Attempt, outcome: Outcome): JobRecord {
   const concluded = outcome.kind === "succeed" ? declareLastSnapshot(job, attempt) : job;
   const newer = findNewerWeights(concluded.steps ?? []);
   if (newer?.attempt !== attempt.number) return concluded;
@@ -82,8 +75,7 @@ export function concludeChoice(
   const choice = chosen
     ? `resumes from the checkpoint of ${formatInstant(chosen.at)}`
     : "would begin from scratch";
-  const isPromised = declaresSaveOnNotice(job.spec) && supports(attempt, "resumeChoice");
-  const why = isPromised ? WHY_UNDECLARED[findSaversEnd(job)] : "";
+  const why = declaresSaveOnNotice(job.spec) ? WHY_UNDECLARED[findSaversEnd(job)] : "";
   const next = attempt.number + 1;
   const way = listCandidates(concluded, next).includes(newer)
     ? `. If it is whole, end the job and continue from it: gpumesh run --resume-from ${job.id}@${next} -- COMMAND`
@@ -170,24 +162,15 @@ export function afterFailedResume(
 /** @param earlier the checkpoints from before the attempt */
 function mayHoldNoSave(
   job: JobRecord,
-  { from, format = 0, number }: Attempt,
+  { from, number }: Attempt,
   earlier: readonly CheckpointRecord[],
 ): boolean {
   const { resumeArgs, toolkit } = job.spec;
   const wasTold = resumeArgs !== undefined || JSON.stringify(toolkit).includes("GPUMESH_RESUMED");
   // A user who has asked for another job's checkpoint does not want a start from scratch.
-  if (
-    !supports({ format }, "snapshots") ||
-    !wasTold ||
-    from === undefined ||
-    from.verdict !== undefined ||
-    from.attempt === 0
-  )
-    return false;
+  if (!wasTold || from === undefined || from.verdict !== undefined || from.attempt === 0) return false;
   const isUnread = earlier.some(({ unusedBy }) => unusedBy?.includes(number));
-  if (supports({ format }, "savedBytes")) return earlier.every((step) => cannotHoldSave(step, isUnread));
-  const isSmall = earlier.every(({ parts }) => (parts[0]?.bytes ?? 0) < NO_SAVE_BYTES_MAX);
-  return (isUnread && isSmall) || (earlier.filter(isProgress).length < 2 && (isUnread || !hasAdvanced(job)));
+  return earlier.every((step) => cannotHoldSave(step, isUnread));
 }
 
 /** It has only logs and uploaded files, or besides those a few small files that the program has not looked at. */

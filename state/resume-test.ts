@@ -16,9 +16,7 @@ import { ranUntil } from "./preemption.ts";
 import { whyNotRestarted, whyUnsaved } from "./protection.ts";
 import { reservedForOthers } from "./reservation.ts";
 import type { StateView } from "./state-view.ts";
-import { supports } from "../model/format.ts";
 import type { SaversEnd } from "../model/job/savers.ts";
-import { findEndingBefore9 } from "./legacy/stops.ts";
 
 /** Follows the job's name in a sentence; null if the job may be tested at `now` (Unix ms). */
 export function whyNotTested(
@@ -111,5 +109,5 @@ const ENDINGS = {
 function findEnding(job: JobRecord): ResumeTestStop["ending"] {
   const attempt = activeAttempt(job);
   if (attempt?.parts.some(({ progress }) => progress.kind === "lost")) return "lost";
-  return supports(attempt ?? {}, "resumeChoice") ? ENDINGS[findSaversEnd(job)] : findEndingBefore9(job);
+  return ENDINGS[findSaversEnd(job)];
 }

@@ -44,7 +44,7 @@ export interface Mesh extends MeshKeys {
   /** The epoch of the newest restore; absent without one. Later nodes, users and attempts get higher numbers. */
   readonly restoreEpoch?: number;
   readonly backups?: BackupSchedule;
-  /** The oldest first; see `instantAfter`. From format 5 on. */
+  /** The oldest first; see `instantAfter`. */
   readonly clockJumps?: readonly ClockJump[];
   /** When the mesh was last recovered (Unix ms). */
   readonly recoveredAt: number | null;
@@ -53,7 +53,7 @@ export interface Mesh extends MeshKeys {
   /** A voter that has been lost for this long is replaced. */
   readonly voterReplaceAfterMs: number;
   readonly votersMax: VotersMax;
-  /** See `nodeTimeoutMs`; absent for the defaults. From format 4 on. */
+  /** See `nodeTimeoutMs`; absent for the defaults. */
   readonly nodeTimeoutMs?: number;
   readonly witnesses: WitnessSets;
   /** See `formatOf`; absent for 0. */
@@ -78,9 +78,9 @@ export interface Mesh extends MeshKeys {
   readonly people?: readonly UserRecord[];
   /** Sorted by name; absent before the first one. */
   readonly apiTokens?: readonly ApiToken[];
-  /** Users have accounts of their own on the nodes, and workspaces are closed to each other. Only from format 3 on. */
+  /** Users have accounts of their own on the nodes, and workspaces are closed to each other. */
   readonly userIsolation?: boolean;
-  /** Contributors change only their own jobs and data sets. Format 5. */
+  /** Contributors change only their own jobs and data sets. */
   readonly ownJobsOnly?: boolean;
   /** The highest uid that the mesh has given out; absent before the first one. */
   readonly newestUid?: number;

@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { FORMAT } from "../model/format.ts";
 import { jobId, type JobId } from "../model/ids.ts";
 import { memberId } from "../model/job/job-array.ts";
 import type { Dependency } from "../model/job/job.ts";
@@ -17,9 +16,9 @@ const ranked = {
 } as const;
 
 /** A mesh with one sweep, whose trials run one after another. */
-function startSweep(trials: number, rules: SweepRules = {}, format = FORMAT) {
+function startSweep(trials: number, rules: SweepRules = {}) {
   const cluster = new TestCluster();
-  cluster.register("n1", { format });
+  cluster.register("n1");
   const request = () => ({ at: cluster.now, requestId: `request-${cluster.log.length}` });
   const asked = { name: "search", file: "", trials, atOnce: 1, ...ranked, ...rules };
   cluster.must({ kind: "submitSweep", ...request(), submittedBy: "alice", sweep: asked });
@@ -70,10 +69,6 @@ describe("a job after a sweep", () => {
     search.trial(1, "1", "fails");
     if (why === "stopped by bob") search.change("stopSweep");
     expect(jobs.map((job) => search.status(job))).toEqual([expect.stringContaining(why), "free", "free"]);
-  });
-
-  it("is refused while older voters would refuse it", () => {
-    expect(() => startSweep(1, {}, 2).cluster.submit(after("afterok"))).toThrow("gpumesh mesh upgrade");
   });
 });
 

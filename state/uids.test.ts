@@ -10,9 +10,9 @@ import { TestCluster } from "./testing/cluster.fixture.ts";
 
 const NOW = Date.UTC(2027, 0);
 
-function meshOfFormat(format: number, at = NOW) {
+function startMesh(at = NOW) {
   const cluster = new TestCluster();
-  cluster.register("n1", { format });
+  cluster.register("n1");
   const plain = cluster.job(cluster.submit()).spec;
   let requests = 0;
   const next = () => ({ requestId: `users-${++requests}`, at, by: "root" });
@@ -46,7 +46,7 @@ function meshOfFormat(format: number, at = NOW) {
 }
 
 it("a new mesh gives accounts to all but the operators of the whole mesh", () => {
-  const mesh = meshOfFormat(3);
+  const mesh = startMesh();
   mesh.set("ann");
   mesh.set("vera", { role: "operator", workspace: "vision" });
   mesh.set("olga", { role: "operator" });
@@ -54,10 +54,10 @@ it("a new mesh gives accounts to all but the operators of the whole mesh", () =>
   expect(names).toEqual(["ann", "vera", undefined, undefined]);
 });
 
-it("an upgraded mesh has accounts only while the setting is on, and always the same ones", () => {
-  const mesh = meshOfFormat(2);
+it("a mesh has accounts only while the setting is on, and always the same ones", () => {
+  const mesh = startMesh();
+  mesh.isolate(false);
   mesh.set("ann");
-  mesh.cluster.register("n1");
   expect(mesh.uid("ann")).toBeUndefined();
   mesh.isolate(true);
   const uid = mesh.uid("ann");
@@ -69,7 +69,7 @@ it("an upgraded mesh has accounts only while the setting is on, and always the s
 });
 
 it("no uid is used again, by a user of the same name or by a mesh that has forgotten it", () => {
-  const [mesh, later] = [meshOfFormat(3), meshOfFormat(3, NOW + 60_000)];
+  const [mesh, later] = [startMesh(), startMesh(NOW + 60_000)];
   const uids = [mesh, mesh, mesh, later].map((one) => {
     one.set("ann");
     one.remove("ann");
@@ -85,7 +85,7 @@ it.each([0, NOW, Date.UTC(2200, 0)])("a uid from the time %d is one that nodes a
 });
 
 it("a token has its creator's account, unless it has fewer rights on the machines", () => {
-  const mesh = meshOfFormat(3);
+  const mesh = startMesh();
   mesh.set("olga", { role: "owner", account: { kind: "node", name: "olga" } });
   mesh.addToken("admin", "owner", "olga");
   for (const name of ["ci-a", "ci-b"]) mesh.addToken(name, "contributor", "olga");
@@ -96,7 +96,7 @@ it("a token has its creator's account, unless it has fewer rights on the machine
 });
 
 it("only an operator's rerun of a contributor's job keeps that job's account", () => {
-  const mesh = meshOfFormat(3);
+  const mesh = startMesh();
   for (const name of ["ann", "bob"]) mesh.set(name);
   const earlier = mesh.submit("ann");
   expect(mesh.submit("bob", earlier).account?.name).toBe("bob");
@@ -106,7 +106,7 @@ it("only an operator's rerun of a contributor's job keeps that job's account", (
 });
 
 it("runAs may name a mapped account only for the user who is mapped to it", () => {
-  const mesh = meshOfFormat(3);
+  const mesh = startMesh();
   mesh.set("ann");
   mesh.set("bob", { account: { kind: "node", name: "ann" } });
   mesh.set("bob", { workspace: "vision" });

@@ -6,7 +6,7 @@ import { OPTIONAL_DIRECTORY } from "../job/describe-command.ts";
  */
 export const PLACEHOLDER_BITS = 5;
 
-/** The Unix time with which format 8 marked those folders instead. */
+/** Such a folder that is already on a node may have this Unix time as its mark instead. */
 export const PLACEHOLDER_TIME = 2;
 
 /**

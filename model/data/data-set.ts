@@ -3,17 +3,17 @@ import type { Code } from "../job/job.ts";
 /** A folder that users have put into the mesh, for jobs to read. A job gets the version that is there when it is submitted. */
 export interface DataSet extends Code {
   readonly name: string;
-  /** Only jobs of this workspace read it; absent if all share it. Only from format 3 on. */
+  /** Only jobs of this workspace read it; absent if all share it. */
   readonly workspace?: string;
   readonly files: number;
-  /** The size of the files, whereas `bytes` is that of their tar file. Only from format 3 on. */
+  /** The size of the files, whereas `bytes` is that of their tar file. */
   readonly fileBytes?: number;
   readonly putBy: string;
   /** Unix ms. */
   readonly putAt: number;
 }
 
-/** Puts a data set, or a new version of it, under this name. Only from format 2 on. */
+/** Puts a data set, or a new version of it, under this name. */
 export interface SetDataSet {
   readonly kind: "setDataSet";
   readonly at: number;

@@ -11,7 +11,7 @@ export interface FileServer {
   readonly madeAt: number;
 }
 
-/** Makes or changes a file server. Only from format 2 on. */
+/** Makes or changes a file server. */
 export interface SetFileServer {
   readonly kind: "setFileServer";
   readonly at: number;

@@ -31,7 +31,7 @@ export interface DeliveryFailure {
   readonly message: string;
 }
 
-/** Sets or removes a subscription. Only from format 2 on, as `NoteTold`. */
+/** Sets or removes a subscription. */
 export interface SetSubscription {
   readonly kind: "setSubscription";
   readonly at: number;
@@ -69,7 +69,7 @@ export function isAbout({ on, user }: Pick<Subscription, "on" | "user">, event: 
   return user === undefined || event.user === undefined || event.user === user;
 }
 
-/** Clients send their default as a list, which has `job.exportFailed` from format 6 on. */
+/** Clients send their default as a list. A stored one may lack `job.exportFailed`. */
 function isDefault(on: readonly string[]): boolean {
   const kinds = on.filter((kind) => kind !== "job.exportFailed").join();
   return kinds === FAILURE_EVENTS.join() || kinds === OWN_JOB_EVENTS.join();

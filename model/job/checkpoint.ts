@@ -14,7 +14,7 @@ export interface Checkpoint {
 }
 
 /**
- * `minor`: it has no mark, and only logs or a few small files from the attempt's start are new in it. `forced`, from format 4 on:
+ * `minor`: it has no mark, and only logs or a few small files from the attempt's start are new in it. `forced`:
  * it was not taken after a finished save.
  */
 export const SNAPSHOT_KINDS = ["quiet", "marked", "minor", "forced"] as const;
@@ -51,17 +51,17 @@ export interface CheckpointRecord {
   /** The attempt that has saved it; 0 for one of the job that this one resumes. */
   readonly attempt: number;
   /**
-   * With `snapshot`: one tree of the whole directory; or, from format 5 on, a tree with only its manifest, and then a tree with
-   * the files of each node that has saved any. Before format 3: a tar file for each node that saves, in the order of the gang.
+   * With `snapshot`: one tree of the whole directory; or a tree with only its manifest, and then a tree with
+   * the files of each node that has saved any. Without it: a tar file for each node that saves, in the order of the gang.
    * Empty for a shared directory, which is not copied.
    */
   readonly parts: readonly Code[];
   readonly snapshot?: { readonly generation: number; readonly kind: (typeof SNAPSHOT_KINDS)[number] };
-  /** Format 8. The time (Unix ms) of its mark, or of its save at SIGTERM. Read it with `declaredTime`. */
+  /** The time (Unix ms) of its mark, or of its save at SIGTERM. Read it with `declaredTime`. */
   readonly declaredAt?: number;
-  /** Format 8. The job saved it after the order to stop. The clocks of node and leader may differ, so no time can say that. */
+  /** The job saved it after the order to stop. The clocks of node and leader may differ, so no time can say that. */
   readonly onNotice?: true;
-  /** Format 9, as the next three. Comes with `declaredAt`. */
+  /** Comes with `declaredAt`. */
   readonly declaredBy?: (typeof DECLARATIONS)[number];
   /** The file of its named mark, relative to the directory. */
   readonly markPath?: string;
@@ -69,45 +69,45 @@ export interface CheckpointRecord {
   readonly marking?: Marking;
   /** It has weights that the attempt has written since its last declared save. */
   readonly hasNewWeights?: true;
-  /** Format 9, on shared storage, once the attempt has ended. The paths and sizes of the newest weights. */
+  /** On shared storage, once the attempt has ended. The paths and sizes of the newest weights. */
   readonly files?: readonly (readonly [path: string, bytes: number])[];
-  /** Format 8. A file in it, not named as a log, to which the job has appended after the mark. */
+  /** A file in it, not named as a log, to which the job has appended after the mark. */
   readonly grown?: string;
-  /** Format 5. The size of the files that may be a save: without uploaded files and the logs of known tools. */
+  /** The size of the files that may be a save: without uploaded files and the logs of known tools. */
   readonly savedBytes?: number;
-  /** Format 7. The size of one save, if older saves make the checkpoint much larger. */
+  /** The size of one save, if older saves make the checkpoint much larger. */
   readonly oneSaveBytes?: number;
-  /** Format 5. Of the newest large save: the most that one node had saved, and the time until all was replicated. */
+  /** Of the newest large save: the most that one node had saved, and the time until all was replicated. */
   readonly copy?: { readonly bytes: number; readonly ms: number };
-  /** Format 6, for a forced snapshot: the time (Unix ms) of the first one since the job's last finished save. */
+  /** For a forced snapshot: the time (Unix ms) of the first one since the job's last finished save. */
   readonly forcedSince?: number;
-  /** Format 5, for nodes with separate directories. */
+  /** For nodes with separate directories. */
   readonly gang?: GangWrites;
   /**
    * `resumed`: an attempt has gone on from it. `skipped`: one has failed on it, so the job uses an older one. `cleared`: it has
    * failed on that too. `noSave`: one has failed on it and there is no older one, so the job goes without its resume arguments.
    */
   readonly verdict?: "resumed" | "skipped" | "cleared" | "noSave";
-  /** The attempts that have restored it and not used it. It is kept, so that the user can go back to it. Format 4. */
+  /** The attempts that have restored it and not used it. It is kept, so that the user can go back to it. */
   readonly unusedBy?: readonly number[];
 }
 
-/** Format 3. With `damaged`, no holder has all of the checkpoint from which the attempt should resume. */
+/** With `damaged`, no holder has all of the checkpoint from which the attempt should resume. */
 export type CheckpointChange =
   | { readonly kind: "problem" | "damaged"; readonly attempt: number; readonly problem: string }
   | { readonly kind: "replicated"; readonly id: string; readonly nodes: readonly string[] }
-  /** Format 4. The attempt has not read the checkpoint that was restored for it. */
+  /** The attempt has not read the checkpoint that was restored for it. */
   | { readonly kind: "unread"; readonly attempt: number }
-  /** Format 8. Whether the attempt has yet to read that checkpoint. Both are false if its nodes cannot tell. */
+  /** Whether the attempt has yet to read that checkpoint. Both are false if its nodes cannot tell. */
   | {
       readonly kind: "reading";
       readonly attempt: number;
       readonly awaitsRead: boolean;
       readonly hasRead: boolean;
     }
-  /** Format 8. The stop at this mark (Unix ms) is called off, because the next save may have begun. */
+  /** The stop at this mark (Unix ms) is called off, because the next save may have begun. */
   | { readonly kind: "passed"; readonly attempt: number; readonly markedAt: number; readonly why: string }
-  /** Format 4. A node has a checkpoint that the state lacks after a restore or a recovery. `ended` is of format 8. */
+  /** A node has a checkpoint that the state lacks after a restore or a recovery. */
   | { readonly kind: "adopted"; readonly step: CheckpointRecord; readonly ended?: EndedDetails };
 
 /** As a daemon reports it, and as an attempt's order has it. */

@@ -4,11 +4,11 @@ import type { SecretValue } from "../secrets/secret.ts";
 export interface ContainerImage {
   /** As `docker pull` takes it. */
   readonly image: string;
-  /** Nodes ask the registry even if they have an image of this name. Format 6. */
+  /** Nodes ask the registry even if they have an image of this name. */
   readonly pull?: "always";
   /** Size of /dev/shm; absent for each node's default. */
   readonly shmBytes?: number;
-  /** Commands get the environment that the image's entry point sets up. Format 3. */
+  /** Commands get the environment that the image's entry point sets up. */
   readonly entrypoint?: true;
   /** Credentials for the image's registry; absent if each node uses its own. */
   readonly login?: { readonly username: string; readonly password: SecretValue };

@@ -9,7 +9,6 @@ export interface Used extends Spent {
   readonly runSeconds: number;
   /** How often the job lost its nodes before it was done: it was preempted, moved, or interrupted. */
   readonly evictions: number;
-  /** From format 4 on. */
   readonly goodput?: Goodput;
 }
 
@@ -32,7 +31,6 @@ export interface DaySums {
   /** In whole days since 1970. */
   readonly day: number;
   readonly sums: readonly JobSum[];
-  /** Format 5. */
   readonly idle?: readonly IdleSum[];
 }
 

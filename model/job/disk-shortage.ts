@@ -1,7 +1,7 @@
 import type { JobId, NodeId } from "../ids.ts";
 import type { JobRecord } from "./job.ts";
 
-/** A node has refused a job for lack of disk space. The job avoids it until it has the space. Format 9. */
+/** A node has refused a job for lack of disk space. The job avoids it until it has the space. */
 export interface DiskShortage {
   readonly node: NodeId;
   /** The sum of the job's copies there. */

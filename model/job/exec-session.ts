@@ -1,6 +1,6 @@
 import type { JobId } from "../ids.ts";
 
-/** The first ssh or exec session in a running attempt has opened, or the last one has closed. Format 7. */
+/** The first ssh or exec session in a running attempt has opened, or the last one has closed. */
 export interface NoteExecSession {
   readonly kind: "noteExecSession";
   readonly at: number;

@@ -27,7 +27,7 @@ interface ExportFailure {
 
 /**
  * The stored facts of a job's export, in three groups that change independently. `findExportPhase` says what they mean
- * together. They have a record of their own, because an ended job never changes. Format 5.
+ * together. They have a record of their own, because an ended job never changes.
  */
 export interface JobExport extends ExportProgress, ExportTrouble, ExportChange {
   readonly job: JobId;
@@ -54,11 +54,11 @@ export interface ExportProgress {
 interface ExportTrouble {
   /** The outage that has ended the last try. The leader tries again by itself. */
   readonly problem?: string;
-  /** At most one for each kind of task, the newest last; never empty. Format 6. */
+  /** At most one for each kind of task, the newest last; never empty. */
   readonly failures?: readonly ExportFailure[];
 }
 
-/** Set by `gpumesh job export`, which also clears the other two groups. Format 6. */
+/** Set by `gpumesh job export`, which also clears the other two groups. */
 interface ExportChange {
   /** Replaces the export of the job's spec. The record of an array or a sweep has only this, for all its jobs. */
   readonly added?: AddedExport;
@@ -86,7 +86,7 @@ const exportTask = z.discriminatedUnion("kind", [
     copy: z.string(),
     name: z.string(),
     number: z.int(),
-    /** Format 7, for a forced snapshot: the name of the job's last other checkpoint, which has had its turn. */
+    /** For a forced snapshot: the name of the job's last other checkpoint, which has had its turn. */
     after: z.string().exactOptional(),
   }),
   z.object({ kind: z.literal("results"), copy: z.string(), attempt: z.int(), merge: z.boolean() }),
@@ -121,11 +121,11 @@ export interface NoteExport {
   readonly task: ExportTask;
   /** Absent if the task is done. With `isDenied`, the server has answered, and refuses the credentials or the bucket. */
   readonly failure?: { readonly message: string; readonly isDenied: boolean; readonly isPermanent?: true };
-  /** As in the job's record when the task began. Format 6, as `isPermanent`. */
+  /** As in the job's record when the task began. */
   readonly revision?: number;
 }
 
-/** Has the failed exports of a job, an array or a sweep tried again; with `added`, to that target. Format 6. */
+/** Has the failed exports of a job, an array or a sweep tried again; with `added`, to that target. */
 export interface SetExport {
   readonly kind: "setExport";
   readonly at: number;

@@ -4,7 +4,7 @@ import type { Gpu } from "../node/inventory.ts";
 export type GpuKind =
   /**
    * Every word of `name` occurs in the GPU's name, in upper or lower case. Several names with `|` between them: one of
-   * them is enough. Only from format 2 on.
+   * them is enough.
    */
   | { readonly kind: "name"; readonly name: string }
   /** Memory in GB, as GPUs are sold with it; 0 and null mean no limit. */

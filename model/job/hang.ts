@@ -16,7 +16,7 @@ export interface Hang {
   readonly total: number;
 }
 
-/** All nodes of a running attempt report that it hangs. Only from format 3 on. */
+/** All nodes of a running attempt report that it hangs. */
 export interface NoteHang extends Pick<Hang, "attempt" | "since"> {
   readonly kind: "noteHang";
   readonly at: number;

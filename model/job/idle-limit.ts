@@ -1,9 +1,8 @@
-import { supports } from "../format.ts";
 import type { JobId } from "../ids.ts";
 import { formatInstant } from "../text/instant.ts";
 import type { JobState, JobSummary } from "./job.ts";
 
-/** All GPUs of an attempt have been idle for half of its pool's limit. Instants are Unix ms. Format 5. */
+/** All GPUs of an attempt have been idle for half of its pool's limit. Instants are Unix ms. */
 export interface IdleWarning {
   readonly attempt: number;
   readonly since: number;
@@ -23,10 +22,10 @@ export interface NoteIdle {
 
 /** Whether the idle limit applies to a job in this state. */
 export function canBeIdle(
-  view: Parameters<typeof supports>[0],
+  _view: unknown,
   state: JobState,
 ): state is Extract<JobState, { readonly kind: "starting" | "running" }> {
-  return state.kind === "running" || (state.kind === "starting" && supports(view, "preparationLimits"));
+  return state.kind === "running" || state.kind === "starting";
 }
 
 /** The warning of the job's starting or running attempt. */

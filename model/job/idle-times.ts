@@ -1,16 +1,15 @@
-import { supports } from "../format.ts";
 import type { Attempt, IdleTimes } from "./job.ts";
 import { totalPausedMs } from "./time-limits.ts";
 
 /** Shorter times are left out, so that the record of a plain attempt does not grow. */
 const IDLE_MS_MIN = 500;
 
-export function isWorthReporting(attempt: Pick<Attempt, "format">, idleMs: number): boolean {
-  return supports(attempt, "idleTimes") && idleMs >= IDLE_MS_MIN;
+export function isWorthReporting(_attempt: unknown, idleMs: number): boolean {
+  return idleMs >= IDLE_MS_MIN;
 }
 
 /**
- * Why the attempt's GPUs have been idle up to `at` (Unix ms). Empty if they hardly were, and before format 7.
+ * Why the attempt's GPUs have been idle up to `at` (Unix ms). Empty if they hardly were.
  *
  * @param startedAt null if its ranks have not started
  */
@@ -19,7 +18,6 @@ export function idleTimesOf(
   startedAt: number | null,
   at: number,
 ): { readonly idle?: IdleTimes } {
-  if (!supports(attempt, "idleTimes")) return {};
   const beforeStartMs = (startedAt ?? at) - attempt.placedAt;
   // The slowest fetch and the slowest restore may be on different nodes.
   const restoreMs = Math.min(attempt.restoreMs ?? 0, beforeStartMs);

@@ -31,7 +31,7 @@ export const ARRAY_INDEX_MAX = 99_999;
 export interface JobArray extends Submission, ArrayShape {
   /** The members that have no record of their own. */
   readonly together: IndexSet;
-  /** The held tasks of `together`, each in one entry; absent for none. Only from format 3 on. */
+  /** The held tasks of `together`, each in one entry; absent for none. */
   readonly holds?: readonly HeldTasks[];
   /** Only for a map, once a task has ended. */
   readonly tally?: ItemTally;
@@ -39,9 +39,9 @@ export interface JobArray extends Submission, ArrayShape {
   readonly waitsFor?: readonly Wait[];
   /** Set once the members in `together` will never run. `skipped` is as in a cancelled job. */
   readonly cancelled: { readonly at: number; readonly reason: string; readonly skipped?: true } | null;
-  /** The images that its jobs use, one for each name. Format 6. */
+  /** The images that its jobs use, one for each name. */
   readonly images?: readonly ResolvedImage[];
-  /** The image warning of one of its jobs. Format 6. */
+  /** The image warning of one of its jobs. */
   readonly imageWarning?: string;
 }
 

@@ -1,6 +1,6 @@
 import { defined, given } from "../defined.ts";
 import type { JobId, PoolId } from "../ids.ts";
-import { isConfinedName } from "../users/legacy-confinement.ts";
+import { isConfinedName } from "../users/confinement-by-name.ts";
 import type { KnownUsers } from "../users/principal.ts";
 import { listReplacedSecrets } from "./batch-variables.ts";
 import { isForInputs } from "./job-array.ts";
@@ -33,7 +33,7 @@ export interface JobUpdate {
   /** For all alternatives. */
   readonly pool?: PoolId;
   readonly begin?: number;
-  /** Each replaces the variable or secret of its name. Format 9, as the next two. */
+  /** Each replaces the variable or secret of its name. */
   readonly env?: readonly NamedValue[];
   /** The names of variables and secrets that go, before `env` is set. */
   readonly unset?: readonly string[];
@@ -120,11 +120,11 @@ export function withDetails(summary: JobSummary, ended: EndedDetails | undefined
 export type JobChange =
   | { readonly kind: "hold" }
   | { readonly kind: "release" }
-  /** `atOnce` is the new limit of an array or a sweep; null for none. Format 9. */
+  /** `atOnce` is the new limit of an array or a sweep; null for none. */
   | { readonly kind: "update"; readonly update: JobUpdate; readonly atOnce?: number | null }
   | Requeue;
 
-/** Changes a job, or everything of an array or a sweep that has not ended. Only from format 3 on. */
+/** Changes a job, or everything of an array or a sweep that has not ended. */
 export interface ChangeJob {
   readonly kind: "changeJob";
   readonly at: number;
@@ -132,7 +132,7 @@ export interface ChangeJob {
   readonly job: JobId;
   readonly change: JobChange;
   readonly by: string;
-  /** Whether the caller has the role operator for the whole mesh. Only from format 6 on. */
+  /** Whether the caller has the role operator for the whole mesh. If it is absent, `by` decides. */
   readonly byOperator?: boolean;
 }
 
@@ -140,7 +140,7 @@ export function isByOperator(mesh: KnownUsers | null, { by, byOperator }: Change
   return byOperator ?? !isConfinedName(mesh, by);
 }
 
-/** Lets the jobs and arrays whose begin time has come be placed. Only from format 3 on. */
+/** Lets the jobs and arrays whose begin time has come be placed. */
 export interface BeginDue {
   readonly kind: "beginDue";
   readonly at: number;

@@ -198,7 +198,7 @@ export const uploadedEnvironment = z.object({
     .max(64),
   /** The import roots of editable installs that are in the job's code, relative to it. */
   importPaths: listOf(text),
-  /** The submitter's working directory. Format 9. */
+  /** The submitter's working directory. */
   submittedFrom: text.exactOptional(),
 });
 
@@ -225,15 +225,14 @@ export const alternative = z.object({
   gpu: gpuKind.exactOptional(),
   /** `CUDA_VISIBLE_DEVICES` names the GPUs by index; absent for UUIDs. */
   gpuIds: z.literal("index").exactOptional(),
-  /** The job wants UUIDs, whatever its pool and packages suggest. Before format 4 it gets them anyway. */
+  /** The job wants UUIDs, whatever its pool and packages suggest. */
   gpuUuids: z.literal(true).exactOptional(),
   /** Labels that each of its nodes must have: `key=value`, sorted; absent for any. */
   nodeLabels: listOf(name).exactOptional(),
-  /** Only from format 4 on. */
   nodeNames: z
     .object({ only: listOf(name).exactOptional(), except: listOf(name).exactOptional() })
     .exactOptional(),
-  /** Only in a submit, which turns it into the job's hold. Only from format 4 on. */
+  /** Only in a submit, which turns it into the job's hold. */
   hold: z.literal(true).exactOptional(),
   /** The key of a label that has the same value on all of its nodes; absent if any nodes will do. */
   sameLabel: name.exactOptional(),
@@ -267,7 +266,7 @@ export const jobSpec = z.object({
   confined: z.literal(true).exactOptional(),
   /** The submitter's account, for a job without `runAs`; absent if each node decides. */
   account: account.exactOptional(),
-  /** The submitter's, by which admission has set `confined` and `account`. Only from format 6 on. */
+  /** The submitter's, by which admission has set `confined` and `account`. */
   credential: credentialSchema.exactOptional(),
   container: container.exactOptional(),
   /** A command line that sets up what the code needs, once for all jobs of a node that need the same. */
@@ -284,9 +283,9 @@ export const jobSpec = z.object({
   stdOutErrPathPrefix: text.nullable(),
   /** Absolute folder in which every command starts; null is the copy of `code`, else the attempt's own folder. */
   workingDirectory: text.nullable(),
-  /** All nodes use the first node's copy of the working directory. Format 3. */
+  /** All nodes use the first node's copy of the working directory. */
   sharedWorkingDirectory: z.literal(true).exactOptional(),
-  /** The user's choice. True comes with the field above, and no node then falls back to its own copy. Format 5. */
+  /** The user's choice. True comes with the field above, and no node then falls back to its own copy. */
   shared: z.boolean().exactOptional(),
   /** The job's uploaded code; absent if the job uses only what its nodes have. */
   code: code.exactOptional(),
@@ -299,11 +298,11 @@ export const jobSpec = z.object({
   retryOn: exitCodeRule,
   /** Null leaves it to the mesh: `wait` while it has two nodes, because neither can tell which is cut off; else `restart`. */
   onNodeLost: z.enum(NODE_LOSS_RULES).nullable(),
-  /** With false, the mesh never repeats an attempt that has started; see `forbidsRequeue`. Format 8. */
+  /** With false, the mesh never repeats an attempt that has started; see `forbidsRequeue`. */
   requeue: z.boolean().exactOptional(),
   /** The job fails when an attempt runs for longer; absent for no limit. */
   maxRunSeconds: z.int().min(1).exactOptional(),
-  /** The job is not placed while this is set. `beginDue` removes it at this time (Unix ms). Only from format 3 on. */
+  /** The job is not placed while this is set. `beginDue` removes it at this time (Unix ms). */
   begin: time.exactOptional(),
   /** By when the job must have ended (Unix ms); absent for no limit. */
   deadline: time.exactOptional(),
@@ -311,33 +310,33 @@ export const jobSpec = z.object({
   moveUpAfterSeconds: count.exactOptional(),
   /** The grace period, as the text of a duration; absent for 30 s. */
   stopGrace: name.exactOptional(),
-  /** As written; see `nodeTimeoutMs`. Only from format 4 on. */
+  /** As written; see `nodeTimeoutMs`. */
   nodeTimeout: name.exactOptional(),
-  /** A command line that each node runs before SIGTERM, when a running attempt must leave its nodes. Format 3. */
+  /** A command line that each node runs before SIGTERM, when a running attempt must leave its nodes. */
   onPreempt: text.exactOptional(),
   /** The job saves its work in time after SIGTERM, so preempting it loses little. */
   savesOnNotice: z.literal(true).exactOptional(),
   /**
-   * The checkpoint directory; absent if the mesh replicates none. With `automatic` (format 3), snapshots are taken
+   * The checkpoint directory; absent if the mesh replicates none. With `automatic`, snapshots are taken
    * between saves, until the job touches its mark. Without it, they are taken only at marks.
    */
   checkpoint: z
     .object({ path: text, savedBy: z.enum(CHECKPOINT_SAVERS), automatic: z.literal(true).exactOptional() })
     .exactOptional(),
-  /** Shell words that are appended to the command of an attempt that restores a checkpoint. Format 3. */
+  /** Shell words that are appended to the command of an attempt that restores a checkpoint. */
   resumeArgs: text.exactOptional(),
-  /** The job from whose checkpoint this one starts, and the first job of that chain, whose paths it has. Format 3. */
+  /** The job from whose checkpoint this one starts, and the first job of that chain, whose paths it has. */
   resumes: z
     .object({
       job: jobNumber,
       first: jobNumber,
-      /** It was submitted anew, with `resumeFrom`. Format 4, as the next. */
+      /** It was submitted anew, with `resumeFrom`. */
       hasNewCode: z.literal(true).exactOptional(),
       /** It starts from the checkpoint that this attempt has not used; absent for the newest. */
       attempt: count.exactOptional(),
     })
     .exactOptional(),
-  /** The exported checkpoint from which the job starts while it has none of its own. Format 5, as the next. */
+  /** The exported checkpoint from which the job starts while it has none of its own. */
   resumeBucket: volume.exactOptional(),
   /** The job's results go to this bucket, and its checkpoints at this interval. */
   export: z
@@ -348,30 +347,30 @@ export const jobSpec = z.object({
       merge: z.boolean(),
     })
     .exactOptional(),
-  /** Patterns as in .gitignore, for entries of the checkpoint directory that no snapshot has. Format 4. */
+  /** Patterns as in .gitignore, for entries of the checkpoint directory that no snapshot has. */
   checkpointExclude: listOf(text).exactOptional(),
-  /** A shell pattern below the checkpoint directory, for the file that ends each save. Format 8. */
+  /** A shell pattern below the checkpoint directory, for the file that ends each save. */
   checkpointMark: text.exactOptional(),
-  /** At its time limit the job is requeued if the attempt has made a checkpoint; absent if it fails. Format 3. */
+  /** At its time limit the job is requeued if the attempt has made a checkpoint; absent if it fails. */
   onTimeLimit: z.literal("requeue").exactOptional(),
-  /** The jobs whose output files are laid over the working directory, in this order. `after` has them too. Format 3. */
+  /** The jobs whose output files are laid over the working directory, in this order. `after` has them too. */
   inputsFrom: listOf(jobNumber).exactOptional(),
   /** The commit of the checkout from which the job was submitted. */
   git: z.object({ commit: name, dirty: z.literal(true).exactOptional() }).exactOptional(),
-  /** The conda environment or venv on its nodes in which the job runs. Format 3. */
+  /** The conda environment or venv on its nodes in which the job runs. */
   pythonEnvironment: z.object({ kind: z.enum(["conda", "venv"]), prefix: text }).exactOptional(),
-  /** Absent if the nodes have `pythonEnvironment` themselves. Format 3. */
+  /** Absent if the nodes have `pythonEnvironment` themselves. */
   uploadedEnvironment: uploadedEnvironment.exactOptional(),
   /** After this time, `job show` reports a command that does nothing; null for never, absent for 10 minutes. */
   hangAfterSeconds: count.nullable().exactOptional(),
-  /** Absent if a hang is only reported. Format 3. */
+  /** Absent if a hang is only reported. */
   onHang: z.enum(["restart", "fail"]).exactOptional(),
-  /** The defaults of its pool that the job has taken, as the pool file writes them. Format 5. */
+  /** The defaults of its pool that the job has taken, as the pool file writes them. */
   fromPool: z.record(name, z.unknown()).exactOptional(),
   after: listOf(dependency).exactOptional(),
-  /** The job also waits for its user's earlier jobs of the same name. Format 9. */
+  /** The job also waits for its user's earlier jobs of the same name. */
   singleton: z.literal(true).exactOptional(),
-  /** The items of a map, as `Items` in submit.proto describes them; absent for all other jobs. Format 3. */
+  /** The items of a map, as `Items` in submit.proto describes them; absent for all other jobs. */
   items: z
     .object({
       content: code,

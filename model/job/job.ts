@@ -54,12 +54,12 @@ export interface NodeLimits {
   readonly cpus?: number;
   /** Processes and threads at the same time; if absent, each node sets a limit by its own size. */
   readonly processes?: number;
-  /** A node that cannot enforce a limit leaves it out. Format 3. */
+  /** A node that cannot enforce a limit leaves it out. */
   readonly bestEffort?: true;
 }
 
 export interface NamedValue {
-  /** `$NAME` in its value stays as it is. Only from format 4 on. */
+  /** `$NAME` in its value stays as it is. */
   readonly literal?: true;
   readonly name: string;
   readonly value: string;
@@ -94,7 +94,7 @@ export type ExitCodeRule =
 export const NODE_LOSS_RULES = ["restart", "wait", "fail"] as const;
 export type NodeLossRule = (typeof NODE_LOSS_RULES)[number];
 
-/** How far another job must be before this one may begin. `afterstart` is from format 3 on, `aftercorr` from 9. */
+/** How far another job must be before this one may begin. */
 export const DEPENDENCY_RULES = ["after", "afterok", "afternotok", "afterstart", "aftercorr"] as const;
 
 /**
@@ -130,7 +130,7 @@ export interface ArrayMember {
 export interface ArrayShape {
   readonly indexes: IndexSet;
   readonly atOnce: number | null;
-  /** Once more tasks have failed, those that wait are cancelled; absent for no limit. Only from format 3 on. */
+  /** Once more tasks have failed, those that wait are cancelled; absent for no limit. */
   readonly maxFailures?: number;
 }
 
@@ -148,9 +148,9 @@ export type PartProgress = SentAttempt["parts"][number]["progress"];
 
 /** One node's share of a gang. */
 export interface Part extends Readonly<SentAttempt["parts"][number]> {
-  /** Set while the part is paused on a lost node: how long the leader waits for that node. From format 4 on. */
+  /** Set while the part is paused on a lost node: how long the leader waits for that node. */
   readonly waitMs?: number;
-  /** Since then (Unix ms) it holds nothing of its node, which still replicates its last checkpoint. Format 7. */
+  /** Since then (Unix ms) it holds nothing of its node, which still replicates its last checkpoint. */
   readonly releasedAt?: number;
   /** The image of its container, once it is prepared. */
   readonly image?: ResolvedImage;
@@ -169,18 +169,18 @@ export interface Attempt extends SentAttempt {
   readonly volumes?: readonly Volume[];
   /** The longest time that one of its nodes took to restore it. */
   readonly restoreMs?: number;
-  /** The same for its other transfers before the start, and for the time that it held GPUs after its last process. Format 7. */
+  /** The same for its other transfers before the start, and for the time that it held GPUs after its last process. */
   readonly fetchMs?: number;
   readonly copyMs?: number;
-  /** Its program has not read the restored checkpoint so far. Format 8. */
+  /** Its program has not read the restored checkpoint so far. */
   readonly awaitsRead?: boolean;
-  /** This job has run beside it with an overlapping directory on shared storage, so a named file may be that job's. Format 9. */
+  /** This job has run beside it with an overlapping directory on shared storage, so a named file may be that job's. */
   readonly overlapsWith?: JobId;
-  /** It runs on the reservations of these jobs, each with the number of its newest attempt then. Format 7. */
+  /** It runs on the reservations of these jobs, each with the number of its newest attempt then. */
   readonly backfills?: readonly JobAttempt[];
-  /** It has GPUs to which the victim of a short job is to return. Format 9. */
+  /** It has GPUs to which the victim of a short job is to return. */
   readonly isOnReturn?: true;
-  /** Absent while none of its nodes has been away, and before format 4. */
+  /** Absent while none of its nodes has been away. */
   readonly absences?: Absences;
 }
 
@@ -220,28 +220,28 @@ export interface Code {
   readonly bytes: number;
   /** The names of the nodes that keep it for the job. */
   readonly nodes: readonly string[];
-  /** It is a tree of blocks, and `id` is the digest of its root. Format 3, and for code and items format 6. */
+  /** It is a tree of blocks, and `id` is the digest of its root. */
   readonly tree?: true;
 }
 
 /** A data set that a job reads. */
 export interface JobData {
   readonly name: string;
-  /** Where the job finds it; absent for a folder that the node chooses. From format 6 on, it may be relative. */
+  /** Where the job finds it; absent for a folder that the node chooses. It may be relative. */
   readonly path?: string;
-  /** It is the submitter's folder at `path`, and has its name only in this job. Only from format 6 on. */
+  /** It is the submitter's folder at `path`, and has its name only in this job. */
   readonly upload?: true;
   /** The upload is a single file, which `content` has under the last name of `path`. */
   readonly isFile?: true;
   /** The version that the mesh had at submit; absent until then. */
   readonly content?: Code;
-  /** It belongs to a workspace or job, so nodes close their copy to other jobs. Only from format 3 on. */
+  /** It belongs to a workspace or job, so nodes close their copy to other jobs. */
   readonly isPrivate?: true;
 }
 
 /**
  * What a node needs to prepare its part, and expects to return: its container engine, an image's registry, the nodes
- * that keep the job's code, the server of a volume, or (format 3) its pool's prolog, mounts and devices.
+ * that keep the job's code, the server of a volume, or its pool's prolog, mounts and devices.
  */
 export type Outage = "engine" | "registry" | "code" | "storage" | "pool";
 
@@ -256,18 +256,18 @@ export type RetryCause =
   | { readonly kind: "interruption"; readonly inARow: number }
   /**
    * A service that its preparation needs is down, and the job waits for it without limit. `inARow` attempts have
-   * found it so. With `isOfSpace` (format 9) a node lacked disk space: that brings no back-off, and only passes the count on.
+   * found it so. With `isOfSpace` a node lacked disk space: that brings no back-off, and only passes the count on.
    */
   | { readonly kind: "outage"; readonly of: Outage; readonly inARow: number; readonly isOfSpace?: true }
   /** An operator wants a node to be free, the job moves up, or its nodes' images differ. This counts against no limit. */
   | { readonly kind: "move" }
   /** It reached its time limit, and has `onTimeLimit: requeue`. */
   | { readonly kind: "timeLimit" }
-  /** A user has requeued it. This counts against no limit. Only from format 3 on. */
+  /** A user has requeued it. This counts against no limit. */
   | { readonly kind: "requeue" }
   /** It hung, and has `onHang: restart`. */
   | { readonly kind: "hang" }
-  /** Another job has preempted it. With `isTest` (format 8) a resume test has, which counts against no limit. */
+  /** Another job has preempted it. With `isTest` a resume test has, which counts against no limit. */
   | { readonly kind: "preemption"; readonly rule?: FairRule; readonly isTest?: true };
 
 /** What is kept for a queued job on one node: everything that becomes free there, up to these amounts. */
@@ -293,7 +293,7 @@ export type JobState =
       readonly room?: readonly ReservedPart[];
       /** When the reservation is expected to be free (Unix ms), if no job was told to leave. */
       readonly roomFreeAt?: number;
-      /** The `backfills` of the attempt that starts on this reservation. Format 8. */
+      /** The `backfills` of the attempt that starts on this reservation. */
       readonly backfills?: readonly JobAttempt[];
       /** Those of its dependencies that do not hold yet; absent once the job may begin. */
       readonly waitsFor?: readonly Wait[];
@@ -305,7 +305,7 @@ export type JobState =
       readonly startedAt: number;
       /** The time (Unix ms) of its newest save, which may be a guess; absent for none. See `lastDeclaredAt`. */
       readonly savedAt?: number;
-      /** A user has an ssh or exec session in it. Format 7. */
+      /** A user has an ssh or exec session in it. */
       readonly hasSession?: true;
     }
   | {
@@ -347,19 +347,18 @@ export interface PastAttempt {
   /** As in the spec of that attempt. */
   readonly alternative?: number;
   readonly survey?: NetworkSurvey;
-  /** When the checkpoint that it restored was saved (Unix ms); absent for none, and before format 3. */
+  /** When the checkpoint that it restored was saved (Unix ms); absent for none, or if unknown. */
   readonly resumedFromAt?: number;
   /** Its mpirun had started no rank on any node; absent where one may have begun. */
   readonly noRankBegan?: true;
   /** No rank began because mpirun itself had failed. */
   readonly launchFailed?: true;
-  /** Its program failed because the checkpoint directory existed. Format 5. */
+  /** Its program failed because the checkpoint directory existed. */
   readonly refusedDirectory?: true;
-  /** No node has written more than logs. Format 5, as the next. */
+  /** No node has written more than logs. */
   readonly onlyLogs?: true;
   /** Of its newest checkpoint; absent for none. */
   readonly generation?: number;
-  /** Format 7. */
   readonly idle?: IdleTimes;
   readonly outcome: Outcome;
 }
@@ -384,9 +383,9 @@ export interface Submission {
 
 export interface JobRecord extends Submission {
   readonly state: JobState;
-  /** While it is set, no further attempt begins. Only from format 3 on. */
+  /** While it is set, no further attempt begins. */
   readonly held?: JobHold;
-  /** It had ended, and a user has requeued it. Only from format 3 on. */
+  /** It had ended, and a user has requeued it. */
   readonly reopened?: true;
   /** Number of the newest attempt; 0 before the first. */
   readonly attempts: number;
@@ -401,11 +400,10 @@ export interface JobRecord extends Submission {
   /** How often it has been preempted by another job. */
   readonly preemptions: number;
   readonly preempted?: LastPreemption;
-  /** Other jobs were stopped for its present or next attempt. Format 9. */
+  /** Other jobs were stopped for its present or next attempt. */
   readonly hasPreempted?: true;
-  /** At most one for each pool and rule. Format 8. */
+  /** At most one for each pool and rule. */
   readonly preemptionSums?: readonly PreemptionSum[];
-  /** Format 8. */
   readonly resumeTest?: ResumeTest;
   /** When (Unix ms) it was last preempted by a smaller job of its owner, and how long it had run by then; absent for never. */
   readonly gaveWay?: { readonly at: number; readonly ranMs: number };
@@ -414,30 +412,30 @@ export interface JobRecord extends Submission {
    * never saved.
    */
   readonly saveGapMs?: number;
-  /** The newest mark (Unix ms) of a job without snapshots. `passed` says why a stop at it was called off. Format 8; `unsavedFrom` is as in the report. */
+  /** The newest mark (Unix ms) of a job without snapshots. `passed` says why a stop at it was called off. `unsavedFrom` is as in the report. */
   readonly mark?: {
     readonly attempt: number;
     readonly at: number;
     readonly unsavedFrom?: number;
     readonly passed?: string;
   };
-  /** An attempt has gone on without reading a declared checkpoint. Format 8. */
+  /** An attempt has gone on without reading a declared checkpoint. */
   readonly ignoresCheckpoint?: true;
   /** How long the newest save took of which it has marked the beginning; absent for none. */
   readonly saveMs?: number;
-  /** How long its ranks have run for the work that is saved; absent for none, and from before format 2. */
+  /** How long its ranks have run for the work that is saved; absent for none, or if unknown. */
   readonly savedRunMs?: number;
   /** How many attempts have added to `savedRunMs`. */
   readonly savingAttempts?: number;
   /** How long they ran for the work that was lost when attempts ended before the job was done. */
   readonly lostRunMs?: number;
-  /** What its ended attempts have used; absent before the first has ended, and from before format 2. */
+  /** What its ended attempts have used; absent before the first has ended, or if unknown. */
   readonly used?: Used;
-  /** Of all parts that have stopped. Only from format 3 on. */
+  /** Of all parts that have stopped. */
   readonly gpuTime?: GpuTime;
   /** Keeps a `JobSummary` from passing as a record, even with a whole `spec`. */
   readonly isShort?: never;
-  /** The attempts that have run and no longer fit into `history`, without their reasons. Format 5. */
+  /** The attempts that have run and no longer fit into `history`, without their reasons. */
   readonly older?: readonly PastAttempt[];
   /** Its checkpoints: first those that are passed over, then the others, the newest last; absent for none. */
   readonly steps?: readonly CheckpointRecord[];
@@ -449,16 +447,16 @@ export interface JobRecord extends Submission {
   readonly imageWarning?: string;
   /** Its nodes had different digests, so the registry decides. */
   readonly refreshImage?: true;
-  /** At most one of each kind. Format 6. */
+  /** At most one of each kind. */
   readonly folderWarnings?: readonly FolderWarning[];
-  /** At most one of each kind. Format 8. */
+  /** At most one of each kind. */
   readonly warnings?: readonly JobWarning[];
   /** Only for a task of a map that has succeeded or failed. */
   readonly failedItems?: number;
   /** Absent if it never hung. */
   readonly hang?: Hang;
   readonly idle?: IdleWarning;
-  /** A trial's metric, as of its newest rung or the end of an attempt. Only from format 3 on. */
+  /** A trial's metric, as of its newest rung or the end of an attempt. */
   readonly reading?: MetricReading;
   /** Early stopping cancels the trial, or has done so. */
   readonly stoppedEarly?: true;

@@ -9,7 +9,7 @@ import {
 } from "./job.ts";
 
 /**
- * The rules of a pool with `preemption: fair`. Format 7. With `longJob`, a much smaller job of the same owner waits;
+ * The rules of a pool with `preemption: fair`. With `longJob`, a much smaller job of the same owner waits;
  * other pools have a stricter form of that rule.
  */
 export type FairRule = "backfill" | "consolidation" | "fairShare" | "longJob";
@@ -37,7 +37,7 @@ export interface PreemptedAttempt extends JobAttempt {
   readonly rule?: FairRule;
   /** For `consolidation`: where it moves. */
   readonly destination?: readonly ReservedPart[];
-  /** For the victim of a short job: its nodes stay reserved, and it should have them back then (Unix ms). Format 8. */
+  /** For the victim of a short job: its nodes stay reserved, and it should have them back then (Unix ms). */
   readonly returnsAt?: number;
 }
 
@@ -47,7 +47,7 @@ export function ruleOf(asked: PreemptedAttempt, victim: JobRecord, job: JobRecor
   return asked.rule ?? (isEqual ? "longJob" : "priority");
 }
 
-/** A job's newest preemption in a pool with `preemption: fair` (format 7), or in any pool if the job saves (format 8). */
+/** A job's newest preemption in a pool with `preemption: fair`, or in any pool if the job saves. */
 export interface LastPreemption extends Pick<PreemptedAttempt, "attempt" | "destination" | "returnsAt"> {
   /** Unix ms. */
   readonly at: number;
@@ -57,9 +57,7 @@ export interface LastPreemption extends Pick<PreemptedAttempt, "attempt" | "dest
   readonly earlierBy?: readonly JobId[];
   /** The run time since its last declared save. Once the attempt has ended, a save of the grace period counts. */
   readonly lostMs: number;
-  /** A save has arrived since `at`. Only in format 7. */
-  readonly hasSaved?: true;
-  /** The exit code of its promised save could not be read, so that is no missed save. Format 9. */
+  /** The exit code of its promised save could not be read, so that is no missed save. */
   readonly hasUnknownExit?: true;
   /** How many attempts in a row were preempted before they had saved. */
   readonly unsavedInARow: number;

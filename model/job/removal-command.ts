@@ -4,7 +4,7 @@ import type { JobId } from "../ids.ts";
 export const REMOVED_AT_ONCE_MAX = 1_000;
 
 /**
- * Removes the details of ended jobs, arrays or sweeps: all of them, or none if one has not ended. Only from format 2 on.
+ * Removes the details of ended jobs, arrays or sweeps: all of them, or none if one has not ended.
  */
 export interface RemoveJobs {
   readonly kind: "removeJobs";
@@ -14,7 +14,7 @@ export interface RemoveJobs {
   readonly by: string;
 }
 
-/** Deletes the records of removed jobs, and of removed arrays and sweeps with their jobs. From format 5 on. */
+/** Deletes the records of removed jobs, and of removed arrays and sweeps with their jobs. */
 export interface PurgeJobs {
   readonly kind: "purgeJobs";
   readonly at: number;

@@ -7,7 +7,7 @@ import { PROPERTY_ROWS, type PropertyWith } from "./job-properties.ts";
 export interface Removal {
   readonly at: number;
   readonly by: string;
-  /** Its uploaded data folders, which nodes may still cache. Format 7. */
+  /** Its uploaded data folders, which nodes may still cache. */
   readonly uploads?: readonly (Code & { readonly name: string })[];
 }
 

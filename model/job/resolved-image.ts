@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { name, text } from "../schema-words.ts";
 
-/** The image that a name stood for on one node. A tag can move, so the name alone does not say. Format 6. */
+/** The image that a name stood for on one node. A tag can move, so the name alone does not say. */
 export const resolvedImage = z.object({
   /** As the job names it. */
   name: text,

@@ -11,19 +11,19 @@ export interface ResultPart {
   readonly holders: readonly NodeId[];
   /**
    * Only machines that the mesh may delete are known to have the files. `keep`: the job has `outputs.keep`, so no size limit
-   * applies; from format 4 on, such results are at risk on any node until their copy is recorded. `eager`: the job has ended on
+   * applies; such results are at risk on any node until their copy is recorded. `eager`: the job has ended on
    * a spot or autoscaled node, so they are copied at once.
    */
   readonly atRisk?: "limited" | "keep" | "eager";
-  /** Their size when they were copied. From format 4 on, as the next. */
+  /** Their size when they were copied. */
   readonly bytes?: number;
   /** Why they were not copied when the job ended. */
   readonly notCopied?: string;
-  /** This node has had no space for them. Format 5, as the next. */
+  /** This node has had no space for them. */
   readonly noSpaceOn?: NodeId;
   /** They do not keep a lost machine: they are only logs, or the job is repeated because it has lost that machine. */
   readonly isExpendable?: true;
-  /** `node` has files that the job's user cannot read, and that all copies lack. Format 8. */
+  /** `node` has files that the job's user cannot read, and that all copies lack. */
   readonly hasUnreadable?: true;
   /** Why the files were not moved off their machine, and the node that got at least the logs. */
   readonly lost?: { readonly reason: string; readonly logsOn?: NodeId };
@@ -56,7 +56,7 @@ export interface JobResults {
   readonly parts: readonly ResultPart[];
 }
 
-/** These holders have the results of an ended attempt, in addition to the known ones; or the results are lost. From format 3 on. */
+/** These holders have the results of an ended attempt, in addition to the known ones; or the results are lost. */
 export interface NoteResultCopy {
   readonly kind: "noteResultCopy";
   readonly at: number;

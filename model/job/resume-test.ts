@@ -1,7 +1,7 @@
 import type { ReservedPart } from "./job.ts";
 import type { JobAttempt } from "./preemption.ts";
 
-/** Stops a running attempt as fair preemption would, and reserves its GPUs for the next one. Format 8. */
+/** Stops a running attempt as fair preemption would, and reserves its GPUs for the next one. */
 export interface TestResume extends JobAttempt {
   readonly kind: "testResume";
   readonly at: number;

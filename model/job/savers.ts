@@ -22,7 +22,7 @@ export const SIGTERM_EXIT_CODE = 143;
 interface Exit {
   readonly code: number;
   readonly endedBy: string;
-  /** Absent if it got no SIGTERM, and from the shim of an older release. */
+  /** Absent if it got no SIGTERM. */
   readonly savers?: readonly SaverExit[];
 }
 

@@ -22,11 +22,10 @@ export function classifySave(step: CheckpointRecord): SaveKind {
 export function pickSaves<Copy>(
   copies: readonly Copy[],
   kindOf: (copy: Copy) => SaveKind,
-  place: "nodes" | "nodes before format 7" | "bucket",
+  place: "nodes" | "bucket",
 ): { readonly resume: Copy | undefined; readonly kept: readonly Copy[] } {
   const lastQuiet = copies.findLast((copy) => kindOf(copy) !== "forced");
-  const lastFinished =
-    place === "nodes before format 7" ? undefined : copies.findLast((copy) => kindOf(copy) === "finished");
+  const lastFinished = copies.findLast((copy) => kindOf(copy) === "finished");
   const kept = new Set([lastFinished, lastQuiet, ...copies.slice(-NEWEST_KEPT)]);
   const resume = place === "bucket" ? (lastFinished ?? copies.at(-1)) : copies.at(-1);
   return { resume, kept: copies.filter((copy) => kept.has(copy)) };

@@ -24,7 +24,7 @@ export interface SubmitTrial {
   readonly spec: JobSpec;
 }
 
-/** A running trial has reached further rungs of early stopping. Only from format 3 on. */
+/** A running trial has reached further rungs of early stopping. */
 export interface NoteRungs {
   readonly kind: "noteRungs";
   readonly at: number;

@@ -15,12 +15,12 @@ export interface Trial {
   readonly sweep: JobId;
   readonly index: number;
   readonly parameters: TrialParameters;
-  /** As in the sweep's file. Both only from format 3 on. */
+  /** As in the sweep's file. */
   readonly metric?: Metric;
   readonly earlyStopping?: EarlyStopping;
 }
 
-/** How a sweep ranks and stops its trials, as its file says. Only from format 3 on. */
+/** How a sweep ranks and stops its trials, as its file says. */
 export interface SweepRules extends Pick<Trial, "metric" | "earlyStopping"> {
   readonly maxFailures?: number;
 }
@@ -43,29 +43,29 @@ export interface Sweep extends Omit<Submission, "spec">, Confinement, SweepRules
   readonly again: IndexSet;
   /** Why no more are submitted; null while they are. */
   readonly stopped: string | null;
-  /** The jobs that it waited for stopped it before its first trial. Only from format 6 on. */
+  /** The jobs that it waited for stopped it before its first trial. */
   readonly skipped?: true;
-  /** While it is set, no trial is submitted. Only from format 3 on. */
+  /** While it is set, no trial is submitted. */
   readonly held?: JobHold;
   /** With `maxFailures`: the trials that failed since the sweep was submitted or resubmitted. */
   readonly failures?: number;
-  /** Absent for a sweep from before format 3, whose trials stay named by a hash of their parameters. */
+  /** Without it, its trials are named by a hash of their parameters. */
   readonly readableNames?: true;
-  /** Every trial gets these from the submitter. Only from format 3 on. */
+  /** Every trial gets these from the submitter. */
   readonly attached?: Pick<JobSpec, "code" | "git" | "pythonEnvironment" | "uploadedEnvironment">;
-  /** The version of each data set that the first trial with it got, and all later ones get. Only from format 4 on. */
+  /** The version of each data set that the first trial with it got, and all later ones get. */
   readonly data?: NonNullable<JobSpec["data"]>;
-  /** The jobs whose files are kept for further trials. Its best trial stands for a sweep that is over. Only from format 6 on. */
+  /** The jobs whose files are kept for further trials. Its best trial stands for a sweep that is over. */
   readonly inputsFrom?: readonly JobId[];
-  /** The submitter's own values for secrets of the trials. Only from format 4 on. */
+  /** The submitter's own values for secrets of the trials. */
   readonly secrets?: readonly SealedSecret[];
-  /** Applies to each further trial. Only from format 3 on. */
+  /** Applies to each further trial. */
   readonly update?: JobUpdate;
-  /** The priority in `update` is not an operator's, so the limit of each trial's pool holds. Only from format 6 on. */
+  /** The priority in `update` is not an operator's, so the limit of each trial's pool holds. */
   readonly hasOwnPriority?: boolean;
-  /** The images that its jobs use, one for each name. Format 6. */
+  /** The images that its jobs use, one for each name. */
   readonly images?: readonly ResolvedImage[];
-  /** The image warning of one of its jobs. Format 6. */
+  /** The image warning of one of its jobs. */
   readonly imageWarning?: string;
 }
 

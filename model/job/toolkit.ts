@@ -27,7 +27,7 @@ export type NodeLauncher = { readonly processesPerNode: number | null } & (
   | { readonly kind: "everyNode"; readonly commandLine: string; readonly framework?: ClusterFramework }
 );
 
-/** Frameworks whose cluster gpumesh sets up around any command line. From format 4 on. */
+/** Frameworks whose cluster gpumesh sets up around any command line. */
 export const CLUSTER_FRAMEWORKS = ["tensorflow", "jax", "ray"] as const;
 export type ClusterFramework = (typeof CLUSTER_FRAMEWORKS)[number];
 

@@ -1,4 +1,3 @@
-import { supports } from "../format.ts";
 import type { NodeFacts } from "../node/node.ts";
 import type { JobSpec } from "./job.ts";
 
@@ -8,11 +7,11 @@ export type Platform = Pick<NodeFacts, "architecture" | "canMount" | "format">;
 /** Why a node cannot run the job in its uploaded environment, as words that follow the node's name; null if it can. */
 export function whyNotInEnvironment(
   { uploadedEnvironment: uploaded, confined }: Pick<JobSpec, "uploadedEnvironment" | "confined">,
-  { architecture, canMount, format = 0 }: Platform,
+  { architecture, canMount }: Platform,
 ): string | null {
   if (uploaded === undefined) return null;
   // For an operator's job, a link stands in for the mount.
-  if (canMount === false && (confined === true || !supports({ format }, "linkedEnvironments")))
+  if (canMount === false && confined === true)
     return "cannot mount an environment, because its daemon is not root or lacks permission to mount";
   return architecture === undefined || architecture === uploaded.architecture
     ? null

@@ -1,6 +1,6 @@
 import type { JobRecord } from "./job.ts";
 
-/** The attempts of a job, array or sweep for which other jobs were stopped, and that then failed to start. Format 9. */
+/** The attempts of a job, array or sweep for which other jobs were stopped, and that then failed to start. */
 export interface VainPreemptions {
   readonly count: number;
   /** Those that a node has refused for space, and that are not in `count`. */

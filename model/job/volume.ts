@@ -19,7 +19,7 @@ export type VolumeKind = (typeof VOLUME_KINDS)[number];
 
 export const ADDRESSING_STYLES = ["path", "virtual"] as const;
 
-/** The settings that only S3 has. Format 6. */
+/** The settings that only S3 has. */
 export interface S3Settings {
   readonly region?: string;
   /** Requested with each upload: `AES256`, `aws:kms`, or `aws:kms:KEY`. */
@@ -49,7 +49,7 @@ export interface Volume extends S3Settings {
   readonly user?: string;
   /** What belongs to the user. For rclone it is the text of a configuration file. Absent without credentials. */
   readonly password?: SecretValue;
-  /** For a bucket: the machine's own cloud identity stands for user and password. Format 5, as the kind `gcs`. */
+  /** For a bucket: the machine's own cloud identity stands for user and password. */
   readonly identity?: true;
   readonly readOnly?: true;
   /** Options of the file system, separated by commas, for kinds that the kernel mounts. */

@@ -12,7 +12,7 @@ export interface DrainNodes {
   readonly reason: string;
   /** When jobs that still run there are moved (Unix ms); null lets them finish. */
   readonly deadline: number | null;
-  /** The mesh makes no machines for this pool either. Only for pools with a plan, and so from format 2 on. */
+  /** The mesh makes no machines for this pool either. Only for pools with a plan. */
   readonly pool?: PoolId;
 }
 
@@ -47,7 +47,7 @@ export interface TurnReservation {
   readonly node: NodeId;
 }
 
-/** Puts a node without jobs into another pool. Format 9. */
+/** Puts a node without jobs into another pool. */
 export interface MoveNode {
   readonly kind: "moveNode";
   readonly at: number;

@@ -2,7 +2,7 @@ import type { NodeId } from "../ids.ts";
 
 /* The commands about who may no longer be in the mesh; see Command. */
 
-/** The token admits no more machines. Only from format 2 on. */
+/** The token admits no more machines. */
 export interface RevokeJoinToken {
   readonly kind: "revokeJoinToken";
   readonly at: number;
@@ -10,7 +10,7 @@ export interface RevokeJoinToken {
   readonly by: string;
 }
 
-/** The node leaves the mesh for good: it is drained at once, and gives up its vote. Only from format 2 on. */
+/** The node leaves the mesh for good: it is drained at once, and gives up its vote. */
 export interface RemoveNode {
   readonly kind: "removeNode";
   readonly at: number;

@@ -6,7 +6,7 @@ import { describeRdmaLoss, type RdmaLoss } from "./rdma.ts";
 
 /** What a daemon reports about itself when it registers. */
 export interface NodeFacts extends schemas.Inferred<typeof schemas.nodeFacts> {
-  /** The choice of its pool from which the machine comes. `apply` sets it, and no daemon sends it. Format 5. */
+  /** The choice of its pool from which the machine comes. `apply` sets it, and no daemon sends it. */
   readonly choice?: string;
 }
 
@@ -99,7 +99,7 @@ export type NodeState =
       readonly reason: string;
       /** An operator has confirmed that the machine is off; else it may still run and only be out of reach. */
       readonly dead: boolean;
-      /** How long leaders had waited for the node at `at` (Unix ms). Absent for 0 at `since`. From format 4 on. */
+      /** How long leaders had waited for the node at `at` (Unix ms). Absent for 0 at `since`. */
       readonly waited?: { readonly ms: number; readonly at: number };
     };
 
@@ -131,7 +131,7 @@ export interface Leaving {
   readonly by: string;
   /** The mesh refuses the node before it is proven that its jobs have ended. */
   readonly atOnce?: true;
-  /** Artifacts may still count on its copies. From format 4 on. */
+  /** Artifacts may still count on its copies. */
   readonly holdsArtifacts?: true;
 }
 
@@ -158,9 +158,9 @@ export interface NodeRecord {
   readonly leftBehindAt: number | null;
   /** Set while the node leaves the mesh for good. It takes no work and does not vote. Then the mesh forgets it. */
   readonly leaving?: Leaving;
-  /** A restore has given its name to an empty machine, and artifacts may still count on it. From format 4 on. */
+  /** A restore has given its name to an empty machine, and artifacts may still count on it. */
   readonly isWiped?: true;
-  /** It has not reported its checkpoints since a restore. From format 7 on. */
+  /** It has not reported its checkpoints since a restore. */
   readonly owesReport?: true;
   /** Its certificates carry its number, so that they can be refused even if another machine gets its name. */
   readonly numbered?: true;
@@ -169,7 +169,7 @@ export interface NodeRecord {
   readonly facts: NodeFacts | null;
   /**
    * An operator has moved the node to `facts.pool`, at this raft index. That holds for as long as its daemon registers
-   * with the pool `configured`. Format 9.
+   * with the pool `configured`.
    */
   readonly moved?: { readonly index: number; readonly configured: PoolId };
   /** The node takes no jobs until it has run its pool's set-up task. */
@@ -178,7 +178,7 @@ export interface NodeRecord {
   readonly lacksVolumes?: string;
   /** GPUs that the node had and that have disappeared, until they return or an operator clears the node; absent for none. */
   readonly missingGpus?: readonly MissingGpu[];
-  /** The node takes no jobs until its RDMA ports recover or an operator clears it. Format 3. */
+  /** The node takes no jobs until its RDMA ports recover or an operator clears it. */
   readonly rdmaLoss?: RdmaLoss;
   /** GPUs that are not healthy, and since when (Unix ms); absent for none. */
   readonly sickGpus?: readonly { readonly uuid: string; readonly since: number }[];
@@ -189,7 +189,7 @@ export interface NodeRecord {
    * removes them.
    */
   readonly suspicions?: readonly Suspicion[];
-  /** The last jobs that have failed there since one succeeded, at most `SUSPICIONS_MAX`. From format 4 on. */
+  /** The last jobs that have failed there since one succeeded, at most `SUSPICIONS_MAX`. */
   readonly failedJobs?: readonly JobId[];
 }
 

@@ -24,7 +24,7 @@ const schema = z.object({
   tenant: word.default(""),
   /** The application id of the service principal, or the client id of a user-assigned identity. */
   client: word.default(""),
-  /** Log in as the leader's VM, and not as a service principal. From format 3 on. */
+  /** Log in as the leader's VM, and not as a service principal. */
   managedIdentity: z.boolean().exactOptional(),
   metadataUrl: z
     .url({ protocol: /^https?$/, error: "must be such as http://127.0.0.1:8080" })

@@ -8,7 +8,7 @@ export const CHOICES_MAX = 32;
 /** Free-form settings for a provider, such as `zone` or `reservation`. */
 export type ProviderOptions = Readonly<Record<string, string>>;
 
-/** One way for a pool to get machines. A gang runs on machines of one choice. Format 5. */
+/** One way for a pool to get machines. A gang runs on machines of one choice. */
 export interface Choice extends Pick<
   PoolPlan,
   "seen" | "trouble" | "failures" | "listFailure" | "missingTools"

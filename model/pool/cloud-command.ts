@@ -4,7 +4,7 @@ import type { PlanChange, PoolPlan, Problem } from "./pool-plan.ts";
 import type { ProviderRecord } from "./provider.ts";
 import type { MissingTool } from "../job/needed-tools.ts";
 
-/* The commands about machines that the mesh makes; see Command. All only from format 2 on. */
+/* The commands about machines that the mesh makes; see Command. */
 
 export type CloudCommand =
   | CreatePool
@@ -42,7 +42,7 @@ export interface DeletePool {
   readonly pool: PoolId;
   /** Jobs that run there are queued again; else they may finish. */
   readonly atOnce: boolean;
-  /** The pool stays until `NoteStrays.isFinal`, or a deletion without this field. Format 6. */
+  /** The pool stays until `NoteStrays.isFinal`, or a deletion without this field. */
   readonly awaitsList?: true;
 }
 
@@ -68,8 +68,8 @@ export interface AskMachine {
 
 /**
  * `made`: the provider has it. `joined`: its daemon has registered. `needed` and `idle`: whether a job needs it.
- * From format 3 on, `proven` and `failed`: the result of its probation. `evacuating`: it goes once its files are moved.
- * From format 6 on, `undeleted`: the provider has refused to delete it.
+ * `proven` and `failed`: the result of its probation. `evacuating`: it goes once its files are moved.
+ * `undeleted`: the provider has refused to delete it.
  */
 export interface NoteMachine {
   readonly kind: "noteMachine";
@@ -77,16 +77,16 @@ export interface NoteMachine {
   readonly machine: NodeId;
   readonly is:
     "made" | "joined" | "needed" | "idle" | "proven" | "failed" | "evacuating" | "audited" | "undeleted";
-  /** With `audited`, from format 5 on. */
+  /** With `audited`. */
   readonly audit?: NonNullable<Machine["audit"]>;
-  /** With `failed`, from format 7 on: the machine is of no use only to jobs that need one of these. */
+  /** With `failed`: the machine is of no use only to jobs that need one of these. */
   readonly missingTools?: readonly MissingTool[];
   /** Why it has failed, or is not deleted. */
   readonly cause?: string;
 }
 
 /**
- * The machine is no longer wanted. From then on it may be deleted, and this is never taken back. From format 6 on it is
+ * The machine is no longer wanted. From then on it may be deleted, and this is never taken back. It is
  * refused while the deletion gate keeps the machine, unless its pool is deleted at once.
  */
 export interface GiveUpMachine {
@@ -96,11 +96,11 @@ export interface GiveUpMachine {
   readonly reason: string;
   /** Jobs that run there are queued again; without it, the command is refused if there are any. */
   readonly atOnce?: true;
-  /** Its state in the provider's list. The gate may keep a stopped machine, but none that the cloud deletes. Format 6. */
+  /** Its state in the provider's list. The gate may keep a stopped machine, but none that the cloud deletes. */
   readonly evicted?: "stopped" | "deleting";
   /** Why the provider did not make it. */
   readonly problem?: Problem;
-  /** It is a part of a gang that the provider could not complete. Format 5. */
+  /** It is a part of a gang that the provider could not complete. */
   readonly partial?: true;
   /** The reason counts against a machine on probation. */
   readonly failed?: true;
@@ -113,7 +113,7 @@ export interface ForgetMachine {
   readonly machine: NodeId;
 }
 
-/** Sets `PoolPlan.strays`. Format 6. */
+/** Sets `PoolPlan.strays`. */
 export interface NoteStrays {
   readonly kind: "noteStrays";
   readonly at: number;
@@ -129,6 +129,6 @@ export interface NoteTrouble {
   readonly at: number;
   readonly pool: PoolId;
   readonly problem: Problem | null;
-  /** It is only about the list of this choice, or of a pool without choices. Format 6. */
+  /** It is only about the list of this choice, or of a pool without choices. */
   readonly place?: { readonly choice?: string };
 }

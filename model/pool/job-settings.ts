@@ -10,7 +10,7 @@ export type PoolCommand = Readonly<z.infer<typeof poolCommand>>;
 const bindMount = z.object({ source: text, target: text, readOnly: z.boolean() });
 export type BindMount = Readonly<z.infer<typeof bindMount>>;
 
-/** The settings of a pool that apply to each of its jobs. Format 3. */
+/** The settings of a pool that apply to each of its jobs. */
 export const jobSettings = z.object({
   env: z
     .array(z.object({ name, value: text }))
@@ -21,9 +21,9 @@ export const jobSettings = z.object({
   devices: z.array(text).exactOptional(),
   prolog: poolCommand.exactOptional(),
   epilog: poolCommand.exactOptional(),
-  /** The default of jobs; absent for UUIDs. Format 4. */
+  /** The default of jobs; absent for UUIDs. */
   gpuIds: z.literal("index").exactOptional(),
-  /** Volumes and buckets of jobs may use the cloud identity of the pool's machines. Format 5. */
+  /** Volumes and buckets of jobs may use the cloud identity of the pool's machines. */
   cloudIdentity: z.literal(true).exactOptional(),
   /** Absent if a job can open only its own GPUs. */
   constrainGpus: z.literal(false).exactOptional(),

@@ -9,31 +9,31 @@ export interface Machine {
   readonly name: NodeId;
   readonly pool: PoolId;
   readonly spot: boolean;
-  /** The name of its pool's choice. Format 5, as the next. */
+  /** The name of its pool's choice. */
   readonly choice?: string;
   /** Since when (Unix ms) it is paid for and has no job, even if one waits for it; absent while it has one. */
   readonly unusedSince?: number;
   readonly state: MachineState;
-  /** When the mesh wanted it first (Unix ms); absent on machines of an earlier version. */
+  /** When the mesh wanted it first (Unix ms); absent if unknown. */
   readonly askedAt?: number;
   /** Since when (Unix ms) no job runs there or waits for it; null while one does. */
   readonly idleSince: number | null;
-  /** Set until a job has run to its end there, or it has been healthy for `PROBATION_MS`. From format 3 on. */
+  /** Set until a job has run to its end there, or it has been healthy for `PROBATION_MS`. */
   readonly probation?: {
     /** The job for which it was ordered; absent for one of the pool's fewest. */
     readonly job?: JobId;
     /** Why it has failed. It may still recover. */
     readonly failure?: string;
   };
-  /** No job has started on it yet. Format 9. */
+  /** No job has started on it yet. */
   readonly isUnused?: true;
-  /** Since when (Unix ms) it stays only until its logs and results are moved. From format 3 on. */
+  /** Since when (Unix ms) it stays only until its logs and results are moved. */
   readonly evacuatingSince?: number;
-  /** The provider's answer when it last refused to delete it. Format 6. */
+  /** The provider's answer when it last refused to delete it. */
   readonly deleteRefusal?: string;
-  /** Its first and last refusal in a row for lack of a container engine; absent once it has prepared a container. Format 7. */
+  /** Its first and last refusal in a row for lack of a container engine; absent once it has prepared a container. */
   readonly engineOutage?: { readonly since: number; readonly at: number; readonly reason: string };
-  /** Its report after the restore with this epoch: some attempts with files there that the backup does not know. Format 5. */
+  /** Its report after the restore with this epoch: some attempts with files there that the backup does not know. */
   readonly audit?: { readonly epoch: number; readonly unknown: readonly string[] };
 }
 
@@ -43,7 +43,7 @@ export type MachineState =
   /** The provider has made it, and its daemon has not registered yet. */
   | { readonly kind: "made"; readonly since: number }
   | { readonly kind: "joined"; readonly since: number }
-  /** It is given up, and deleted if it exists. With `refused` (format 5), the provider had none, so it counts against no maximum. */
+  /** It is given up, and deleted if it exists. With `refused`, the provider had none, so it counts against no maximum. */
   | { readonly kind: "unwanted"; readonly since: number; readonly reason: string; readonly refused?: true };
 
 /** Whether it counts against its pool's maximum. One that is given up does, until the provider no longer has it. */

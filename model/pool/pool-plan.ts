@@ -12,11 +12,10 @@ export interface PoolPlan {
   /** Who makes the machines: the name of a `Provider`, or `local`. */
   readonly provider: string;
   readonly machine: MachineShape;
-  /** By preference. Format 5, as the next. */
+  /** By preference. */
   readonly choices?: readonly Choice[];
   /** In a shortage, idle machines stay for so long while a gang waits for more; see `idleLimitSeconds`. */
   readonly gangWaitSeconds?: number;
-  /** From format 3 on. */
   readonly vm?: VmOptions;
   /** Users with a role for another workspace cannot use the pool; absent if everybody can. */
   readonly workspace?: string;
@@ -31,19 +30,19 @@ export interface PoolPlan {
   readonly joinedAfterMs?: readonly number[];
   /** An operator has drained the pool: the mesh makes nothing for it, and takes away what no job uses. */
   readonly drained?: { readonly since: number; readonly by: string; readonly reason: string };
-  /** After a restore the pool buys and deletes nothing, until an operator resumes it. From format 3 on. */
+  /** After a restore the pool buys and deletes nothing, until an operator resumes it. */
   readonly paused?: true;
   /** Why the pool gets no machines at present; absent if there is no trouble. */
   readonly trouble?: Trouble;
-  /** Machines were made, and were of no use; absent once one has passed its probation. From format 3 on. */
+  /** Machines were made, and were of no use; absent once one has passed its probation. */
   readonly failures?: Failures;
-  /** New machines lacked these, so the pool orders none for jobs that need one. Format 7. */
+  /** New machines lacked these, so the pool orders none for jobs that need one. */
   readonly missingTools?: readonly MissingTool[];
-  /** Why the provider cannot list this place, while it lists others. Nothing is ordered there meanwhile. Format 6. */
+  /** Why the provider cannot list this place, while it lists others. Nothing is ordered there meanwhile. */
   readonly listFailure?: string;
-  /** The machines that the provider lists for this mesh, that have no record, and that may be this pool's. Format 6. */
+  /** The machines that the provider lists for this mesh, that have no record, and that may be this pool's. */
   readonly strays?: readonly string[];
-  /** The first of them that the provider has refused to delete. Format 6. */
+  /** The first of them that the provider has refused to delete. */
   readonly strayRefusal?: { readonly machine: string; readonly cause: string };
   /** An operator has deleted the pool. It goes with its last machine; but see `DeletePool.awaitsList`. */
   readonly leaving?: { readonly since: number; readonly atOnce: boolean; readonly awaitsList?: true };
@@ -134,11 +133,11 @@ export interface MachineShape {
   readonly gpuName: string;
   readonly cpus: number;
   readonly memoryMiB: number;
-  /** Known once a machine has joined. Format 6. */
+  /** Known once a machine has joined. */
   readonly platform?: Platform;
   /** In the currency of the user's bill; null if it is not known. */
   readonly pricePerHour: number | null;
-  /** Absent if it is the same. Format 5. */
+  /** Absent if it is the same. */
   readonly spotPricePerHour?: number;
 }
 
@@ -156,13 +155,13 @@ export interface Problem {
 
 export interface Trouble extends Problem {
   readonly since: number;
-  /** When it last refused a machine. Format 5. */
+  /** When it last refused a machine. */
   readonly at?: number;
   /** How many times in a row the provider has failed. */
   readonly times: number;
   /** Unix ms; before that, the mesh does not ask for another machine. */
   readonly until: number;
-  /** Before that, it asks for one machine at most: a larger order has cost money for a part of a gang. Format 5. */
+  /** Before that, it asks for one machine at most: a larger order has cost money for a part of a gang. */
   readonly gangsUntil?: number;
   /** The provider still makes machines of the other kind. */
   readonly only?: "spot" | "dedicated";

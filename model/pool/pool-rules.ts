@@ -19,14 +19,14 @@ export interface PoolLimits {
   readonly idleSeconds?: number;
 }
 
-/** `preemption: fair`: jobs of equal priority may preempt each other. Format 7. */
+/** `preemption: fair`: jobs of equal priority may preempt each other. */
 export interface FairPreemption {
   readonly minRunSeconds: number;
 }
 
 export const MIN_RUN_SECONDS_DEFAULT = 1_800;
 
-/** The `defaults`, `limits` and `preemption` of a pool file. Format 5. */
+/** The `defaults`, `limits` and `preemption` of a pool file. */
 export interface PoolRules {
   readonly defaults: JobDefaults;
   readonly limits: PoolLimits;

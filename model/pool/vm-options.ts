@@ -7,18 +7,16 @@ export const vmOptions = z.object({
   /** The purchase plan of a marketplace image. */
   imagePlan: text.regex(/^[^\s:]+(?::[^\s:]+){2}$/, "must be PUBLISHER:PRODUCT:NAME").exactOptional(),
   diskGib: z.int().min(10, "give 10 GiB or more").max(65_536, "give at most 65536 GiB").exactOptional(),
-  /** From format 4 on. */
   scratch: text.regex(/^\/\P{Cc}*$/u, "must be an absolute path").exactOptional(),
   securityType: z.enum(["Standard", "TrustedLaunch"], "must be Standard or TrustedLaunch").exactOptional(),
   scaleSet: text
     .regex(/^\w[\w.-]*$/, "must be the name of a scale set in the VMs' resource group")
     .exactOptional(),
-  /** From format 4 on. */
   availabilitySet: text
     .regex(/^\w[\w.-]*$/, "must be the name of an availability set in the VMs' resource group")
     .exactOptional(),
   acceleratedNetworking: z.boolean().exactOptional(),
-  /** From format 6 on. The minimum outlasts a reboot of the only voter. */
+  /** The minimum outlasts a reboot of the only voter. */
   powerOffAfterSeconds: z
     .int()
     .min(600, "give 10 minutes or more")

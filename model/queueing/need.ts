@@ -1,4 +1,3 @@
-import { supports } from "../format.ts";
 import type { PoolId } from "../ids.ts";
 import { priorityPoints, type JobSpec, type JobSummary } from "../job/job.ts";
 import { memoize } from "../memoize.ts";
@@ -10,12 +9,9 @@ export type QueueOrder = (typeof QUEUE_ORDERS)[number];
 /** Pools that are not named here go by need. */
 export type QueueOrders = Readonly<Partial<Record<PoolId, QueueOrder>>>;
 
-/** The order in force. Pools from before format 2 keep the order of arrival, until users change it. */
-export function orderOf(
-  mesh: { readonly format?: number; readonly queueOrders?: QueueOrders } | null,
-  pool: PoolId,
-): QueueOrder {
-  return !supports({ mesh }, "queueOrder") ? "arrival" : (mesh?.queueOrders?.[pool] ?? "need");
+/** The order in force. */
+export function orderOf(mesh: { readonly queueOrders?: QueueOrders } | null, pool: PoolId): QueueOrder {
+  return mesh?.queueOrders?.[pool] ?? "need";
 }
 
 /** How long a job should hold how much. */

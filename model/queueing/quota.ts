@@ -6,7 +6,6 @@ import type { JobRecord, JobSpec } from "../job/job.ts";
 export interface Quota {
   /** Empty in the quota of a user, which is for all workspaces together. */
   readonly workspace: string;
-  /** From format 2 on. */
   readonly user?: string;
   readonly pool: PoolId;
   readonly gpus: number | null;

@@ -12,7 +12,7 @@ export interface CaRotation {
   readonly number: number;
   /** Kept after it is retired, see `formerKeys`. */
   readonly previous: MeshAuthority;
-  /** The private keys (PEM) before `previous`, the newest first. Only from format 6 on. */
+  /** The private keys (PEM) before `previous`, the newest first. */
   readonly olderKeys?: readonly string[];
   readonly certified: readonly KeyHolder[];
   readonly stage:
@@ -27,7 +27,7 @@ export type KeyHolder = { readonly digest: string } & ({ readonly node: number }
 
 interface UserHolder {
   readonly user: string;
-  /** The reply with the certificate may have been lost. Only from format 8 on. */
+  /** The reply with the certificate may have been lost. */
   readonly unconfirmed?: true;
 }
 
@@ -50,7 +50,7 @@ export function formerKeys({ rotation }: MeshKeys): readonly string[] {
   return rotation === undefined ? [] : [rotation.previous.privateKeyPem, ...(rotation.olderKeys ?? [])];
 }
 
-/* The commands of a rotation; see Command. Only from format 3 on. */
+/* The commands of a rotation; see Command. */
 
 export type CaRotationCommand = BeginCaRotation | NoteCertified | ResealSecrets | RetireCa;
 

@@ -17,7 +17,7 @@ export interface ApiToken {
   readonly expiresAt: number;
   /** The user who made it. It ends with that user's access. */
   readonly by: string;
-  /** It acts as that user, and its name is `USER/NAME`. Format 5. */
+  /** It acts as that user, and its name is `USER/NAME`. */
   readonly personal?: true;
   /** The secret is that of a link, which gives the token to the first who opens it before this time (Unix ms). */
   readonly linkUntil?: number;
@@ -29,7 +29,7 @@ export const API_TOKENS_MAX = 1_000;
 /** So that no user takes all. */
 export const PERSONAL_TOKENS_MAX = 20;
 
-/* The commands about tokens; see Command. Only from format 2 on. */
+/* The commands about tokens; see Command. */
 
 export type ApiTokenCommand = CreateApiToken | OpenLink | RevokeApiToken;
 

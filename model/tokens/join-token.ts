@@ -1,7 +1,7 @@
 import type { NodeId, PoolId } from "../ids.ts";
 import { formatInstant } from "../text/instant.ts";
 
-/** What a join token says beyond its secret and its end. Tokens with any of this exist from format 2 on. */
+/** What a join token says beyond its secret and its end. */
 export interface JoinTerms {
   /** The pool of the machines that join with it, unless they name their own; absent for the default pool. */
   readonly pool?: PoolId;
@@ -22,7 +22,7 @@ export interface JoinToken extends JoinTerms {
   readonly id: string;
   readonly secretHash: string;
   readonly expiresAt: number;
-  /** How many machines have joined with it since format 2. */
+  /** How many machines have joined with it. */
   readonly used?: number;
   readonly revoked?: { readonly at: number; readonly by: string };
 }

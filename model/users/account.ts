@@ -1,4 +1,4 @@
-/** A Unix account under which the jobs of a user or API token run. Only from format 3 on. */
+/** A Unix account under which the jobs of a user or API token run. */
 export type Account = MeshAccount | NodeAccount;
 
 /** An account that the mesh has made. It is in no user database of the nodes. */

@@ -31,7 +31,7 @@ export function findSubmitterRights(
   return findPrincipal(mesh, { name, credential }, now);
 }
 
-/** For work from before format 6. Confined work of an unknown name is that of a revoked token. */
+/** For stored work that has no credential. Confined work of an unknown name is that of a revoked token. */
 function inferCredential(mesh: KnownUsers | null, name: string, { confined }: Confinement): Credential {
   if (mesh?.people?.some((user) => user.name === name) === true) return { kind: "user" };
   const isToken = mesh?.apiTokens?.some((token) => token.name === name) === true;

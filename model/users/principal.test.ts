@@ -1,6 +1,6 @@
 import { assert, expect, it } from "vitest";
 import { confinementOf, findSubmitterRights, whyNotAs } from "./confinement.ts";
-import { confinementByName } from "./legacy-confinement.ts";
+import { confinementByName } from "./confinement-by-name.ts";
 import { findPrincipal, isConfined, type Credential } from "./principal.ts";
 import type { UserRole } from "./user.ts";
 
@@ -46,7 +46,7 @@ it.each([
   ["service", "vision-jobs", true, "vision"],
   ["service", "others", true, "vision"],
 ] as const)(
-  "%s %s is confined: %s, to the workspace %s, as before format 6",
+  "%s %s is confined: %s, to the workspace %s, also by its name alone",
   (kind, name, confined, workspace) => {
     const principal = find(kind, name);
     assert(principal !== null);
@@ -98,6 +98,6 @@ it.each([
   ["deploy", {}, "operator"],
   ["root", {}, "owner"],
   ["revoked", { confined: true }, undefined],
-] as const)("finds the present rights of %s for work from before format 6", (name, stored, role) => {
+] as const)("finds the present rights of %s for work without a credential", (name, stored, role) => {
   expect(findSubmitterRights(mesh, name, stored, 0)?.role).toBe(role);
 });

@@ -1,7 +1,7 @@
 import type { UserRole } from "./user.ts";
 import type { NodeAccount } from "./account.ts";
 
-/* The commands about users; see Command. All only from format 2 on. */
+/* The commands about users; see Command. */
 
 export type UserAccessCommand = SetPerson | RemovePerson | LogIn;
 
@@ -15,7 +15,7 @@ export interface SetPerson {
   readonly role?: UserRole;
   /** The only workspace that the role is for. Null for all; absent to keep what is, and for a new user all. */
   readonly workspace?: string | null;
-  /** Null ends the mapping; absent to keep it. Only from format 3 on. */
+  /** Null ends the mapping; absent to keep it. */
   readonly account?: NodeAccount | null;
   readonly by: string;
   /** With this the user can log in on one more machine. */

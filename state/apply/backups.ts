@@ -1,6 +1,5 @@
 import { PER_EPOCH, type NoteBackup, type SetBackupSchedule } from "../../model/backup.ts";
 import type { ApplyResult } from "../../model/command.ts";
-import { supports } from "../../model/format.ts";
 import { RESTORE_HOLD } from "../../model/job/job-change.ts";
 import { settle, terminating } from "../finish.ts";
 import { once } from "../once.ts";
@@ -43,8 +42,7 @@ export function resumeFromBackup(state: State, mesh: Mesh, epoch: number, at: nu
   for (const plan of state.cloud.plans.values())
     state.cloud.put({ kind: "plan", plan: { ...plan, paused: true } });
   holdEverything(state, RESTORE_HOLD);
-  if (supports(state, "checkpointReports"))
-    for (const node of Array.from(state.nodes.values())) state.putNode({ ...node, owesReport: true });
+  for (const node of Array.from(state.nodes.values())) state.putNode({ ...node, owesReport: true });
   // Their ranks may still run, so these jobs are queued only once each node has proven that they do not.
   const outcome = {
     kind: "retry",

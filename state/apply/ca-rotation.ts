@@ -1,5 +1,4 @@
 import type { ApplyResult } from "../../model/command.ts";
-import { supports } from "../../model/format.ts";
 import { isLive, type JobSpec } from "../../model/job/job.ts";
 import {
   formerKeys,
@@ -39,8 +38,7 @@ function begin(state: State, mesh: Mesh, { at, number, authority }: BeginCaRotat
   if (number !== newest + 1) return stale(`the next rotation has the number ${newest + 1}, not ${number}`);
   const oldTokens = [...state.tokens.values(), ...(mesh.apiTokens ?? [])].map(({ id }) => id).toSorted();
   const stage = { kind: "rotating", since: at, oldTokens } as const;
-  const older = supports(state, "jobSummaries") && { olderKeys: formerKeys(mesh) };
-  const rotation = { number, previous: mesh.authority, ...older, certified: [], stage };
+  const rotation = { number, previous: mesh.authority, olderKeys: formerKeys(mesh), certified: [], stage };
   state.setMesh({ ...mesh, authority, rotation });
   return APPLIED;
 }
@@ -76,8 +74,7 @@ function reseal(state: State, mesh: Mesh, command: ResealSecrets): ApplyResult {
           "kept" in secret ? { kept: secret.kept } : replaced({ sealed: secret.sealed }),
         ),
       }));
-  // An ended job's values are on the disk, and open with `formerKeys`. No format guards this: older voters disagree
-  // even with each other here, by whether they still have the job in memory.
+  // An ended job's values are on the disk, and open with `formerKeys`.
   const live = state.jobs.values().filter(isLive);
   for (const job of changed(live)) state.putJob(job);
   for (const array of changed(state.arrays())) state.putArray(array);

@@ -8,7 +8,6 @@ import {
   type NoteExport,
   type SetExport,
 } from "../../model/job/export.ts";
-import { supports } from "../../model/format.ts";
 import { settle, terminating } from "../finish.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
@@ -38,11 +37,10 @@ export function noteExport(state: State, note: NoteExport): ApplyResult {
     job.savedRunMs === undefined
   ) {
     const reason = `its export was denied: ${failure.message}; check the URL and its credentials, and submit the job again`;
-    const blame = supports(state, "blame") && ({ blame: "export" } as const);
     settle(
       state,
       job,
-      terminating(present, present.attempt, { kind: "fail", exitCode: 1, reason, ...blame }),
+      terminating(present, present.attempt, { kind: "fail", exitCode: 1, reason, blame: "export" }),
       at,
     );
   }

@@ -3,9 +3,9 @@ import { saveCheckpoint } from "../testing/checkpoint.fixture.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
 
 /** The minutes that count as lost after ten of work, a save, twenty more, and a drain. */
-function minutesLost(format: number, savesAtSignal: boolean): number {
+function minutesLost(savesAtSignal: boolean): number {
   const cluster = new TestCluster();
-  for (const name of ["dev1", "dev2"]) cluster.register(name, { format });
+  for (const name of ["dev1", "dev2"]) cluster.register(name);
   const job = cluster.submit({ checkpoint: { path: "out", savedBy: "everyNode", automatic: true } });
   cluster.run(job, "dev1");
   cluster.skip(600_000);
@@ -20,8 +20,8 @@ function minutesLost(format: number, savesAtSignal: boolean): number {
   return Math.round(lostRunMs / 60_000);
 }
 
-it("counts a save at SIGTERM as saved work, from format 7 on", () => {
-  expect([minutesLost(7, true), minutesLost(7, false), minutesLost(6, true)]).toEqual([0, 20, 20]);
+it("counts a save at SIGTERM as saved work", () => {
+  expect([minutesLost(true), minutesLost(false)]).toEqual([0, 20]);
 });
 
 it("does not count the copy of that save as lost work", () => {

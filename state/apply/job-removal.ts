@@ -1,5 +1,4 @@
 import type { ApplyResult } from "../../model/command.ts";
-import { supports } from "../../model/format.ts";
 import type { JobId } from "../../model/ids.ts";
 import { dayOf, DAYS_MAX, withJob } from "../../model/job/day-sums.ts";
 import { isTerminal, type JobSummary } from "../../model/job/job.ts";
@@ -75,7 +74,7 @@ function remove(state: State, id: JobId, removed: Removal): void {
 }
 
 function findRetainedUploads(view: StateView, job: JobSummary, now: number): NonNullable<Removal["uploads"]> {
-  if (!supports(view, "cachedUploads") || retainedUntil(view, job) <= now) return [];
+  if (retainedUntil(view, job) <= now) return [];
   const { data = [] } = job.spec;
   return data.flatMap(({ name, upload, content }) =>
     upload && content ? [{ ...located(view, content), name }] : [],

@@ -10,7 +10,7 @@ import {
 import type { JobRecord } from "../../model/job/job.ts";
 import { startsBefore } from "../../model/job/time-limits.ts";
 import { formatInstant } from "../../model/text/instant.ts";
-import { confineByName } from "../../model/users/legacy-confinement.ts";
+import { confineByName } from "../../model/users/confinement-by-name.ts";
 import { awaitsReports } from "../artifacts/awaited-reports.ts";
 import { describeExpiredUpload, retainedUntil } from "../artifacts/retention.ts";
 import { holdBy, type Target } from "../change-target.ts";

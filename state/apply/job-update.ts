@@ -1,6 +1,5 @@
 import type { ApplyResult } from "../../model/command.ts";
 import { defined } from "../../model/defined.ts";
-import { supports } from "../../model/format.ts";
 import type { JobId, NodeId } from "../../model/ids.ts";
 import { withoutReservation } from "../../model/job/alternatives.ts";
 import type { JobArray } from "../../model/job/job-array.ts";
@@ -146,7 +145,7 @@ function whyDelaysOthers(state: State, updated: readonly JobRecord[], by: string
   for (const job of updated) {
     const limit = job.spec.maxRunSeconds ?? Infinity;
     if (limit <= (state.job(job.id)?.spec.maxRunSeconds ?? Infinity)) continue;
-    const reservation = supports(state, "reservedBackfill") ? findReservation(job) : null;
+    const reservation = findReservation(job);
     const parts = reservation?.kind === "immediate" ? reservation.parts : activeAttempt(job)?.parts;
     for (const { node } of parts ?? [])
       ends.set(node, Math.max(ends.get(node) ?? 0, runsUntil(job) ?? Infinity));

@@ -1,5 +1,4 @@
 import type { ApplyResult, CancelJob, CancelLate, LeaveSpot, SubmitJob } from "../../model/command.ts";
-import { supports } from "../../model/format.ts";
 import type { JobId } from "../../model/ids.ts";
 import { countIndexes, indexesOf, indexesOutside } from "../../model/index-set.ts";
 import { formatInstant } from "../../model/text/instant.ts";
@@ -220,9 +219,7 @@ export function cancel(
       const { outcome: standing } = job.state;
       const hasTime = job.state.graceMs !== 0;
       if (standing.kind !== "retry" && !(hasTime && now === true)) {
-        // The option does nothing before format 2.
-        const canKill = hasTime && supports(state, "gracePeriod");
-        const nextStep = canKill ? `; to end it now: gpumesh job cancel ${id} --now` : "";
+        const nextStep = hasTime ? `; to end it now: gpumesh job cancel ${id} --now` : "";
         return refused("impossible", alreadyEnding(job, standing) + nextStep);
       }
       const next = { ...job.state, outcome: standing.kind === "retry" ? outcome : standing, ...grace };

@@ -1,5 +1,4 @@
 import { defined } from "../../model/defined.ts";
-import { supports } from "../../model/format.ts";
 import {
   findPlan,
   isReserved,
@@ -32,7 +31,7 @@ import { endIdleTime } from "../cloud/idle-cost.ts";
 import { APPLIED, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
 import { lose } from "./nodes.ts";
-import { endPlan, relieved, troubled } from "./plans.ts";
+import { endPlan, relieved } from "./plans.ts";
 import { beginLeaving } from "./node-removal.ts";
 import {
   expectedGpus,
@@ -55,7 +54,7 @@ export function askMachine(state: State, { pool, spot, choice, job, at }: AskMac
     .filter((one) => one.pool === pool && one.spot === spot && takesPlace(one));
   if (has.toArray().length >= most) return stale(`pool ${pool} is at its limit of machines`);
   // Google Cloud refuses a name that begins with a digit.
-  const stem = supports(state, "machineNames") && /^[^a-z]*\d/i.test(pool) ? poolId(`pool-${pool}`) : pool;
+  const stem = /^[^a-z]*\d/i.test(pool) ? poolId(`pool-${pool}`) : pool;
   let number = (mesh.newestMachine ?? 0) + 1;
   // A user may have given a node such a name.
   while (nodes.has(machineName(mesh.id, stem, number))) number += 1;
@@ -70,10 +69,10 @@ export function askMachine(state: State, { pool, spot, choice, job, at }: AskMac
       ...defined({ choice }),
       state: { kind: "asked", since: at },
       askedAt: at,
-      ...(supports(state, "poolChoices") && { unusedSince: at }),
+      unusedSince: at,
       idleSince: null,
-      ...(supports(state, "diskShortages") && { isUnused: true }),
-      ...(supports(state, "probation") && { probation: job === undefined ? {} : { job } }),
+      isUnused: true,
+      probation: job === undefined ? {} : { job },
     },
   });
   return APPLIED;
@@ -123,11 +122,10 @@ export function noteMachine(
         const { joinedAfterMs = [] } = plan;
         const took = machine.askedAt === undefined ? [] : [Math.max(0, at - machine.askedAt)];
         const learnt = updateChoice(plan, machine.choice, (chosen) => {
-          const lacksGpus =
-            supports(state, "probation") && facts.inventory.gpus.length < expectedGpus(chosen);
+          const lacksGpus = facts.inventory.gpus.length < expectedGpus(chosen);
           return {
             ...relieved(chosen, machine),
-            ...(!lacksGpus && { seen: shapeSeen(state, chosen, facts) }),
+            ...(!lacksGpus && { seen: shapeSeen(chosen, facts) }),
           };
         });
         const joins = [...joinedAfterMs, ...took].slice(-JOINS_REMEMBERED_MAX);
@@ -156,9 +154,8 @@ export function giveUpMachine(state: State, command: GiveUpMachine): ApplyResult
   // The gate's own reason names one of an artifact's owners, whose order differs between voters.
   if (isKeptByGate(state, machine, command)) return stale(`${name} may have the last copy of stored files`);
   if (command.failed === true) failMachine(state, machine, reason, at);
-  const hasChoices = supports(state, "poolChoices");
   const isUnlisted = problem !== undefined && findPlan(state.cloud.plans, machine)?.listFailure !== undefined;
-  const refused = hasChoices && machine.state.kind === "asked" && (isShortage(problem) || isUnlisted);
+  const refused = machine.state.kind === "asked" && (isShortage(problem) || isUnlisted);
   const { unusedSince: _, ...unpaid } = machine;
   state.cloud.put({
     kind: "machine",
@@ -173,17 +170,14 @@ export function giveUpMachine(state: State, command: GiveUpMachine): ApplyResult
   if (command.partial && plan)
     state.cloud.put({ kind: "plan", plan: updateChoice(plan, machine.choice, withGangBackOff) });
   if (problem === undefined || plan === undefined) return APPLIED;
-  const withTrouble = (chosen: PoolPlan): PoolPlan =>
-    hasChoices
-      ? {
-          ...chosen,
-          trouble: {
-            ...troubleAfter(recentTrouble(chosen, at), problem, at, machine.spot),
-            at,
-            ...defined({ gangsUntil: chosen.trouble?.gangsUntil }),
-          },
-        }
-      : troubled(chosen, problem, at, machine.spot);
+  const withTrouble = (chosen: PoolPlan): PoolPlan => ({
+    ...chosen,
+    trouble: {
+      ...troubleAfter(recentTrouble(chosen, at), problem, at, machine.spot),
+      at,
+      ...defined({ gangsUntil: chosen.trouble?.gangsUntil }),
+    },
+  });
   state.cloud.put({ kind: "plan", plan: updateChoice(plan, machine.choice, withTrouble) });
   return APPLIED;
 }
@@ -191,8 +185,7 @@ export function giveUpMachine(state: State, command: GiveUpMachine): ApplyResult
 /** Another holder may have gone since the leader asked. */
 function isKeptByGate(state: State, { name, pool }: Machine, { at, evicted }: GiveUpMachine): boolean {
   const isLossAccepted = state.cloud.plans.get(pool)?.leaving?.atOnce === true;
-  if (isLossAccepted || !supports(state, "gateAtCommit")) return false;
-  if (evicted === "deleting") return false;
+  if (isLossAccepted || evicted === "deleting") return false;
   const kind = evicted ? "eviction" : "scaleDown";
   return decideDeletion(new CatalogueLookup(state, at), name, { kind }).kind === "keep";
 }
@@ -219,7 +212,7 @@ export function forgetMachine(state: State, { machine: name, at }: ForgetMachine
 /** A machine that has served frees capacity in its reservation, which ends the back-off. */
 function reopenReservation(state: State, { pool, choice, spot, probation }: Machine, at: number): void {
   const plan = state.cloud.plans.get(pool);
-  if (plan === undefined || spot || probation !== undefined || !supports(state, "choiceFaults")) return;
+  if (plan === undefined || spot || probation !== undefined) return;
   const chosen = planFor(plan, choice);
   if (!isReserved(chosen) || chosen.trouble?.kind !== "capacity" || chosen.trouble.until <= at) return;
   const trouble = { ...chosen.trouble, until: at };

@@ -1,6 +1,5 @@
 import { releaseIfReported } from "../artifacts/awaited-reports.ts";
 import type { ApplyResult } from "../../model/command.ts";
-import { supports } from "../../model/format.ts";
 import { indexesOf, indexSet } from "../../model/index-set.ts";
 import type { ForgetNode, RemoveNode } from "../../model/node/membership-command.ts";
 import type { NodeRecord } from "../../model/node/node.ts";
@@ -27,7 +26,7 @@ export function removeNode(state: State, { node: id, requestId, by, at, atOnce }
         "impossible",
         `cannot remove ${id}: no other node is ready. Join or start another node first; to shut down the whole mesh, stop its daemons and remove their data folders`,
       );
-    beginLeaving(state, node, { at, by, atOnce, holdsArtifacts: supports(state, "artifacts") });
+    beginLeaving(state, node, { at, by, atOnce, holdsArtifacts: true });
     return APPLIED;
   });
 }

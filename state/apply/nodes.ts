@@ -6,7 +6,7 @@ import type {
   NoteWait,
   RegisterNode,
 } from "../../model/command.ts";
-import { supports, WHY_OUTDATED } from "../../model/format.ts";
+import { WHY_OUTDATED } from "../../model/format.ts";
 import { session, type NodeId, type Session } from "../../model/ids.ts";
 import { whyLeftBehind } from "../../model/node/left-behind.ts";
 import { isOffered } from "../../model/node/inventory.ts";
@@ -55,12 +55,8 @@ export function registerNode(state: State, command: RegisterNode, index: number)
   if (isOutdated) return refused("not-permitted", WHY_OUTDATED);
 
   const isSameBoot = node.facts?.bootId === facts.bootId;
-  const hasMoved = supports(state, "addressChanges") && node.facts?.address !== facts.address;
-  const known = withGpuHistory(
-    supports(state, "rdmaHistory") ? withRdmaHistory(node, facts, at) : node,
-    facts,
-    at,
-  );
+  const hasMoved = node.facts?.address !== facts.address;
+  const known = withGpuHistory(withRdmaHistory(node, facts, at), facts, at);
   if (node.state.kind === "ready" && isSameBoot) {
     const changed =
       placementFacts(node.facts) !== placementFacts(facts) || node.rdmaLoss?.since !== known.rdmaLoss?.since;
@@ -91,7 +87,7 @@ export function registerNode(state: State, command: RegisterNode, index: number)
   else loseParts(state, node, at, "the machine was rebooted", "dead");
   state.putNode(returned);
   // A GPU may have failed while its parts were paused.
-  if (supports(state, "pause")) loseGpus(state, returned, at);
+  loseGpus(state, returned, at);
   if (hasMoved) loseAddress(state, returned, at);
   raiseFormat(state, at);
   return { kind: "node", number: node.number, session: opened };

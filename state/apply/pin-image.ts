@@ -2,7 +2,6 @@
  * Only nodes can resolve a tag: they have the images, the credentials and the route to the registry. So each reports
  * its image when it is prepared, and the first prepared gang pins one for its job, and for its array or sweep.
  */
-import { supports } from "../../model/format.ts";
 import type { JobArray } from "../../model/job/job-array.ts";
 import type { JobRecord, Part } from "../../model/job/job.ts";
 import { isSameImage, type ResolvedImage } from "../../model/job/resolved-image.ts";
@@ -57,8 +56,7 @@ export function pinImage(
 
   // The registry has not spoken for a local build, so its user is warned if it is passed over.
   const { refreshImage: _, ...unrefreshed } = job;
-  const hasLocalBuild =
-    supports(state, "localImages") && others.some((part) => part.image?.digest === undefined);
+  const hasLocalBuild = others.some((part) => part.image?.digest === undefined);
   const pinned = { ...(hasLocalBuild ? unrefreshed : job), image, state: current };
   if (others.length > 0) {
     const difference = describeDifference(image, others);

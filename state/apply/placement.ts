@@ -1,6 +1,4 @@
-import { mayBackfillBefore8 } from "../legacy/protection.ts";
 import { mayBackfill } from "../protection.ts";
-import { supports } from "../../model/format.ts";
 import { specBy } from "../../model/job/alternatives.ts";
 import type { ApplyResult, PlaceGang, PlannedPart, StartGang } from "../../model/command.ts";
 import { formatInstant } from "../../model/text/instant.ts";
@@ -53,8 +51,7 @@ export function placeGang(state: State, command: PlaceGang, index: number): Appl
   if (isHeldBack(state, job)) return stale(`job ${job.id} waits for others of its array to end`);
   const backoffEnds = backoffUntil(job, command.at);
   if (backoffEnds !== null) return stale(`job ${job.id} is in back-off until ${formatInstant(backoffEnds)}`);
-  const mayUseReservation = supports(state, "declaredSaves") ? mayBackfill : mayBackfillBefore8;
-  if (command.backfills !== undefined && !mayUseReservation(state, job, command.at))
+  if (command.backfills !== undefined && !mayBackfill(state, job, command.at))
     return stale(`job ${job.id} may not run on reserved GPUs`);
   const next = nextAttempt(state, job);
   if (command.attempt !== next) {
@@ -99,11 +96,11 @@ export function placeGang(state: State, command: PlaceGang, index: number): Appl
         number: command.attempt,
         fence: { epoch: state.mesh?.recoveryEpoch ?? 0, index },
         placedAt: command.at,
-        ...(supports(state, "attemptFormat") && { format: formatOf(state) }),
+        format: formatOf(state),
         parts,
         launch: command.launch,
         ...(command.backfills && { backfills: command.backfills }),
-        ...(command.isOnReturn && supports(state, "vainPreemptions") && { isOnReturn: true }),
+        ...(command.isOnReturn && { isOnReturn: true }),
         onNodeLost: job.spec.onNodeLost ?? lossRuleOfMesh(state),
         ...(image ? { image } : job.refreshImage && { refreshImage: true }),
         ...(volumes && { volumes }),
@@ -113,9 +110,7 @@ export function placeGang(state: State, command: PlaceGang, index: number): Appl
         ...(from === undefined ? {} : { from }),
         ...(from?.verdict === "noSave" && { startsOver: true }),
         ...(job.history.some((past) => past.refusedDirectory) && { omitsDirectory: true }),
-        ...(job.spec.sharedWorkingDirectory &&
-          supports(state, "sharedFolder") &&
-          warnOfOwnCopy(state, parts)),
+        ...(job.spec.sharedWorkingDirectory && warnOfOwnCopy(state, parts)),
       },
     },
   });
@@ -183,7 +178,7 @@ function lossRuleOfMesh(state: State): NodeLossRule {
   const members = [...state.nodes.values()].filter(
     ({ facts, leftBehindAt, leaving }) => facts !== null && leftBehindAt === null && leaving === undefined,
   );
-  const areAlike = !supports(state, "spotMinority") || members[0]?.facts?.spot === members[1]?.facts?.spot;
+  const areAlike = members[0]?.facts?.spot === members[1]?.facts?.spot;
   return members.length === 2 && areAlike ? "wait" : "restart";
 }
 

@@ -1,5 +1,4 @@
 import { given } from "../../model/defined.ts";
-import { supports } from "../../model/format.ts";
 import { updateChoice, withFaults } from "../../model/pool/choice.ts";
 import type {
   ChangePool,
@@ -83,7 +82,7 @@ export function deletePool(
 /** A pool that is paused since a restore may have ordered machines after the backup. */
 function mayHaveOwnStrays(state: State, { paused, strays = [] }: PoolPlan): boolean {
   const isOwn = (name: string): boolean => machineNumber(state.mesh?.id ?? "", name) !== null;
-  return supports(state, "strays") && (paused === true || strays.some(isOwn));
+  return paused === true || strays.some(isOwn);
 }
 
 /** Removes a deleted pool whose machines are all gone, and its settings if it has no other node. */
@@ -131,8 +130,8 @@ export function noteTrouble(state: State, { pool, problem, place, at }: NoteTrou
   return APPLIED;
 }
 
-export function troubled(plan: PoolPlan, problem: Problem, at: number, spot?: boolean): PoolPlan {
-  return { ...plan, trouble: troubleAfter(plan.trouble, problem, at, spot) };
+function troubled(plan: PoolPlan, problem: Problem, at: number): PoolPlan {
+  return { ...plan, trouble: troubleAfter(plan.trouble, problem, at) };
 }
 
 /** A machine has come. That says nothing of a trouble with the other kind, or of a refusal after it was ordered. */

@@ -1,6 +1,5 @@
 import type { ApplyResult, SetPool } from "../../model/command.ts";
 import { onFileServers } from "../../model/data/file-server.ts";
-import { supports } from "../../model/format.ts";
 import type { NodeRecord } from "../../model/node/node.ts";
 import { findNodeSettings } from "../../model/pool/node-settings.ts";
 import type { PoolsSettings, SetupTask } from "../../model/pool/pool.ts";
@@ -38,8 +37,7 @@ export function setPool(state: State, command: SetPool, index: number): ApplyRes
       ...(rules && { rules }),
     };
     const pools = { ...mesh.pools, [pool]: settings };
-    const isOrdered = order !== undefined && supports(state, "queueOrder");
-    const queueOrders = isOrdered ? { queueOrders: { ...mesh.queueOrders, [pool]: order } } : {};
+    const queueOrders = order && { queueOrders: { ...mesh.queueOrders, [pool]: order } };
     putPools(state, { ...mesh, pools, ...queueOrders });
     forgetFailures(state, pool);
     return APPLIED;

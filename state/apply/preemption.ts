@@ -1,6 +1,5 @@
 import { specBy } from "../../model/job/alternatives.ts";
 import type { ApplyResult, Preempt } from "../../model/command.ts";
-import { supports } from "../../model/format.ts";
 import { lastDeclaredAt, saysItResumes, stopsOnlyAtMark } from "../../model/job/declared-saves.ts";
 import { isLive, type JobRecord, type RetryCause } from "../../model/job/job.ts";
 import {
@@ -14,7 +13,6 @@ import {
 import { fairPreemptionOf } from "../../model/pool/pool-rules.ts";
 import { isHeldBack } from "../array-limit.ts";
 import { settle, terminating, type ActiveState } from "../finish.ts";
-import { mayPreemptBefore8 } from "../legacy/protection.ts";
 import { ranUntil } from "../preemption.ts";
 import { whyProtected } from "../protection.ts";
 import { APPLIED, stale } from "../refusal.ts";
@@ -29,7 +27,7 @@ interface Victim {
   readonly asked: PreemptedAttempt;
 }
 
-/** Ends the victims, and keeps what they leave for the job. Without parts (format 9), the job loses its reservation. */
+/** Ends the victims, and keeps what they leave for the job. Without parts, the job loses its reservation. */
 export function preempt(state: State, command: Preempt): ApplyResult {
   const job = state.job(command.job);
   if (job === undefined) return stale(`there is no job ${command.job}`);
@@ -49,7 +47,7 @@ export function preempt(state: State, command: Preempt): ApplyResult {
     if (victim === undefined || !isActive || current.attempt.number !== asked.attempt)
       return stale(`attempt ${asked.attempt} of job ${asked.job} is over`);
     const rule = ruleOf(asked, victim, job);
-    if (!mayPreempt(state, victim, rule === "longJob" ? job : chosen, rule, at))
+    if (whyProtected(state, victim, rule === "longJob" ? job : chosen, rule, at) !== null)
       return stale(`job ${victim.id} may not be preempted by job ${job.id}`);
     victims.push({ job: victim, current, rule, asked });
   }
@@ -65,7 +63,7 @@ export function preempt(state: State, command: Preempt): ApplyResult {
     ...(freeAt === null ? {} : { roomFreeAt: freeAt }),
     ...(backfills && { backfills }),
   };
-  const hasPreempted = victims.length > 0 && supports(state, "vainPreemptions");
+  const hasPreempted = victims.length > 0;
   moveJob(state, {
     ...chosen,
     ...(hasPreempted && { hasPreempted }),
@@ -89,18 +87,6 @@ export function stopPreempted(
   settle(state, job, { ...ending, ...(isAtMark && { graceMs: 0 }) }, at);
 }
 
-function mayPreempt(
-  state: State,
-  victim: JobRecord,
-  job: JobRecord,
-  rule: PreemptionRule,
-  at: number,
-): boolean {
-  if (rule !== "priority" && !supports(state, "declaredSaves"))
-    return mayPreemptBefore8(state, victim, job, rule, at);
-  return whyProtected(state, victim, job, rule, at) === null;
-}
-
 function stop(state: State, victim: Victim, by: JobRecord, at: number): void {
   const { job, current, rule, asked } = victim;
   const isFairPool = fairPreemptionOf(state.mesh, job.spec.pool) !== undefined;
@@ -109,14 +95,14 @@ function stop(state: State, victim: Victim, by: JobRecord, at: number): void {
   const reason = `job ${by.id}${user} (${rule === "priority" ? by.spec.priority : RULE_NAMES[rule]}) takes its place`;
   const cause = { kind: "preemption", ...(asked.rule && { rule: asked.rule }) } as const;
   const maySave = job.spec.checkpoint !== undefined || saysItResumes(job);
-  const isRecorded = isFairPool || asked.rule !== undefined || (maySave && supports(state, "declaredSaves"));
+  const isRecorded = isFairPool || asked.rule !== undefined || maySave;
   const leaving = {
     ...job,
     state: current,
     ...(rule === "longJob" && { gaveWay: { at, ranMs: ranUntil(job, at) } }),
     ...(isRecorded && { preempted: recordPreemption(state, victim, by, at) }),
   };
-  const isAtMark = rule !== "priority" && stopsOnlyAtMark(job.spec) && supports(state, "declaredSaves");
+  const isAtMark = rule !== "priority" && stopsOnlyAtMark(job.spec);
   stopPreempted(state, leaving, { cause, reason, isAtMark }, at);
 }
 
@@ -128,8 +114,8 @@ function recordPreemption(
 ): LastPreemption {
   const { fairCount = 0, unsavedInARow = 0 } = job.preempted ?? {};
   const earlierBy = listPreemptors(job).filter((id) => id !== by.id && state.liveJob(id) !== undefined);
-  const { savedAt: guessedAt, startedAt = at } = current.kind === "running" ? current : {};
-  const savedAt = supports(state, "declaredSaves") ? lastDeclaredAt(job) : guessedAt;
+  const { startedAt = at } = current.kind === "running" ? current : {};
+  const savedAt = lastDeclaredAt(job);
   return {
     attempt: asked.attempt,
     at,

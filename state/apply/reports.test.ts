@@ -38,14 +38,13 @@ function placed(spec: Partial<JobSpec>): { cluster: TestCluster; job: JobId } {
 }
 
 describe("a report that also starts its gang", () => {
-  it.each<[string, string, number, (cluster: TestCluster, job: JobId) => void]>([
-    ["running", "in format 3", 3, () => {}],
-    ["starting", "in format 2", 2, () => {}],
-    ["starting", "on a node that it has to leave", 3, (cluster) => cluster.drain(["dev1"], { forMs: 0 })],
-    ["terminating", "after it was cancelled", 3, (cluster, job) => cluster.cancel(job)],
-  ])("leaves the job %s %s", (expected, _, format, meanwhile) => {
+  it.each<[string, string, (cluster: TestCluster, job: JobId) => void]>([
+    ["running", "if nothing is in its way", () => {}],
+    ["starting", "on a node that it has to leave", (cluster) => cluster.drain(["dev1"], { forMs: 0 })],
+    ["terminating", "after it was cancelled", (cluster, job) => cluster.cancel(job)],
+  ])("leaves the job %s %s", (expected, _, meanwhile) => {
     const cluster = new TestCluster();
-    cluster.register("dev1", { format });
+    cluster.register("dev1");
     const job = cluster.submit();
     cluster.place(job, "dev1");
     meanwhile(cluster, job);

@@ -1,10 +1,8 @@
 import { isAboutToGo } from "../early-release.ts";
-import { withLastSaveBefore8 } from "../legacy/preemption-loss.ts";
 import { withReadEvidence } from "../resume-test.ts";
 import { withEarlierWorkLost } from "../unread-checkpoint.ts";
 import { lastDeclaredAt, takesSnapshots } from "../../model/job/declared-saves.ts";
 import type { ApplyResult, NoteCheckpoint, ReportPart } from "../../model/command.ts";
-import { supports } from "../../model/format.ts";
 import { DISK_FILLED_BY, hasFailedSince, type PartReport } from "../../model/job/part-report.ts";
 import { cutOffPart } from "../../model/node/network-survey.ts";
 import type { CheckpointRecord } from "../../model/job/checkpoint.ts";
@@ -78,9 +76,9 @@ export function reportPart(state: State, command: ReportPart): ApplyResult {
   if (part.progress.kind === "lost") return stale(`the part of job ${job.id} on node ${part.node} was lost`);
 
   const { at } = command;
-  const sampled = supports(state, "gpuTime") ? { ...job, ...sumGpuTimes(job.gpuTime, command.gpuTime) } : job;
+  const sampled = { ...job, ...sumGpuTimes(job.gpuTime, command.gpuTime) };
   const result = take({ state, job: sampled, current: job.state, part, at }, command.report);
-  if (command.thenStart === true && supports(state, "directStart"))
+  if (command.thenStart === true)
     startGang(state, { kind: "startGang", at, job: job.id, attempt: attempt.number });
   return result;
 }
@@ -133,19 +131,17 @@ export function noteCheckpoint(
   if (job === undefined) return refused("not-found", `there is no job ${id}`);
   if (warning !== undefined) return takeWarning(state, job, warning);
   if (folderWarning !== undefined) return takeFolderWarning(state, job, folderWarning, at);
-  if (change?.kind === "adopted" && !isLive(job) && supports(state, "newestSaves"))
-    return adoptAfterEnd(state, job, change.step, change.ended);
+  if (change?.kind === "adopted" && !isLive(job)) return adoptAfterEnd(state, job, change.step, change.ended);
   if (change !== undefined) {
     const changed = isLive(job) ? withChange(withReadEvidence(job, change), change) : null;
     if (changed === null) return stale(`job ${id} is ${job.state.kind}, at attempt ${job.attempts}`);
-    const hasLostWork = change.kind === "unread" && supports(state, "declaredSaves");
-    moveJob(state, hasLostWork ? withEarlierWorkLost(changed) : changed);
+    moveJob(state, change.kind === "unread" ? withEarlierWorkLost(changed) : changed);
     return APPLIED;
   }
-  if (step !== undefined && supports(state, "partProgress")) return takeStep(state, job, step, at);
+  if (step !== undefined) return takeStep(state, job, step, at);
   if (!isLive(job) || job.state.kind !== "running")
     return refused("impossible", `job ${id} is ${job.state.kind}: only a running job can save a checkpoint`);
-  moveJob(state, withMark(state, saved(state, job, job.state, at), at));
+  moveJob(state, withMark(saved(job, job.state, at), at));
   return APPLIED;
 }
 
@@ -168,22 +164,21 @@ function takeStep(state: State, job: JobSummary, step: CheckpointRecord, at: num
   const { state: current } = job;
   if (!isLive(job) || !("attempt" in current) || current.attempt.number !== step.attempt)
     return stale(`job ${job.id} is not at attempt ${step.attempt}`);
-  const record = supports(state, "forcedSince") ? withForcedSince(job, step) : step;
+  const record = withForcedSince(job, step);
   const { checkpointProblem: _, ...next } = {
-    ...(supports(state, "declaredSaves") ? job : withLastSaveBefore8(job, step)),
+    ...job,
     steps: withCheckpoint(job, record, lastReplicated(state, job, step)),
   };
   const savedAt = Math.min(step.at, at);
-  if (current.kind === "running" && isProgress(step)) moveJob(state, saved(state, next, current, savedAt));
-  else moveJob(state, isSave(step) ? { ...next, ...creditFinalSave(state, job, savedAt) } : next);
+  if (current.kind === "running" && isProgress(step)) moveJob(state, saved(next, current, savedAt));
+  else moveJob(state, isSave(step) ? { ...next, ...creditFinalSave(job, savedAt) } : next);
   return APPLIED;
 }
 
 /** The next attempt resumes from a save of the grace period, so the work up to it is not lost. */
-function creditFinalSave(view: State, job: JobRecord, savedAt: number): Partial<JobRecord> {
+function creditFinalSave(job: JobRecord, savedAt: number): Partial<JobRecord> {
   const { state, steps, savedRunMs = 0, savingAttempts = 0 } = job;
-  if (!supports(view, "finalSaves") || state.kind !== "terminating") return {};
-  if (state.outcome.kind !== "retry" || state.startedAt === null) return {};
+  if (state.kind !== "terminating" || state.outcome.kind !== "retry" || state.startedAt === null) return {};
   const before = steps?.findLast((step) => step.attempt === state.attempt.number && isProgress(step));
   return {
     savedRunMs: savedRunMs + Math.max(0, savedAt - (before?.at ?? state.startedAt)),
@@ -197,7 +192,6 @@ function lastReplicated(
   { steps = [] }: JobRecord,
   step: CheckpointRecord,
 ): CheckpointRecord | undefined {
-  if (!supports(state, "deletionGate")) return undefined;
   const isReplicated = (one: CheckpointRecord): boolean =>
     one.parts.every((part) => located(state, part).nodes.length > 1);
   return [...steps, step].findLast((one) => isProgress(one) && isReplicated(one));
@@ -206,17 +200,13 @@ function lastReplicated(
 /** Saves that are closer together count as one, because several ranks or users may report the same save. */
 export const SAVE_GAP_MIN_MS = 60_000;
 
-function saved(view: State, job: JobRecord, running: Running, at: number): JobRecord {
+function saved(job: JobRecord, running: Running, at: number): JobRecord {
   const gapMs = at - (running.savedAt ?? running.startedAt);
-  const state = { ...running, savedAt: at };
-  const sums = {
-    savedRunMs: (job.savedRunMs ?? 0) + Math.max(0, gapMs),
-    savingAttempts: (job.savingAttempts ?? 0) + (running.savedAt === undefined ? 1 : 0),
-  };
   return {
     ...job,
-    state,
-    ...(supports(view, "partProgress") && sums),
+    state: { ...running, savedAt: at },
+    savedRunMs: (job.savedRunMs ?? 0) + Math.max(0, gapMs),
+    savingAttempts: (job.savingAttempts ?? 0) + (running.savedAt === undefined ? 1 : 0),
     ...(gapMs < SAVE_GAP_MIN_MS ? {} : { saveGapMs: gapMs }),
   };
 }
@@ -226,30 +216,25 @@ function takeSaved(
   { at: savedAt, tookMs, unsavedFrom }: Report<"saved">,
 ): ApplyResult {
   if (current.kind !== "running") return APPLIED;
-  const isNewFormat = supports(state, "partProgress");
-  const timed = isNewFormat && tookMs !== undefined ? { ...job, saveMs: tookMs } : job;
+  const timed = tookMs === undefined ? job : { ...job, saveMs: tookMs };
   // Only what is copied is safe.
-  const isSafe = job.spec.checkpoint === undefined || !isNewFormat;
+  const isSafe = job.spec.checkpoint === undefined;
   const isNewer = savedAt > (current.savedAt ?? current.startedAt);
   // The clock of the node may be ahead.
   const markedAt = Math.min(savedAt, at);
-  const credited = isSafe && isNewer ? saved(state, timed, current, markedAt) : timed;
+  const credited = isSafe && isNewer ? saved(timed, current, markedAt) : timed;
   const isNewMark = savedAt > (lastDeclaredAt(job) ?? current.startedAt);
-  const next = isNewMark ? withMark(state, credited, markedAt, unsavedFrom) : credited;
+  const next = isNewMark ? withMark(credited, markedAt, unsavedFrom) : credited;
   if (next !== job) moveJob(state, next);
   return APPLIED;
 }
 
 /** Where the mesh takes snapshots, a mark counts only with its snapshot. */
-function withMark(view: State, job: JobRecord, at: number, unsavedFrom?: number): JobRecord {
-  if (!supports(view, "declaredSaves") || takesSnapshots(job.spec)) return job;
+function withMark(job: JobRecord, at: number, unsavedFrom?: number): JobRecord {
+  if (takesSnapshots(job.spec)) return job;
   return {
     ...job,
-    mark: {
-      attempt: job.attempts,
-      at,
-      ...(unsavedFrom && supports(view, "resumeChoice") && { unsavedFrom }),
-    },
+    mark: { attempt: job.attempts, at, ...(unsavedFrom && { unsavedFrom }) },
   };
 }
 
@@ -258,7 +243,7 @@ function takeRefused(context: Context, report: Report<"refused">): ApplyResult {
   const { state, current, part, at } = context;
   const { kind: _, reason, outage, blame, neededBytes, ...network } = report;
   if (part.progress.kind === "exited" || part.progress.kind === "stopped") return APPLIED;
-  const lacksSpace = neededBytes !== undefined && supports(state, "diskShortages");
+  const lacksSpace = neededBytes !== undefined;
   const job = lacksSpace
     ? withRefusalForSpace(
         state,
@@ -273,7 +258,7 @@ function takeRefused(context: Context, report: Report<"refused">): ApplyResult {
     settle(state, job, withAttempt(current, attempt), at);
   } else if (lacksSpace) {
     settle(state, job, terminating(current, attempt, afterRefusalForSpace(job, part.node, reason)), at);
-  } else if (outage !== undefined && supports(state, "volumes")) {
+  } else if (outage !== undefined) {
     const outcome =
       (outage === "code" ? afterLostUpload(state, job) : null) ?? afterOutage(job, outage, part.node, reason);
     settle(state, job, terminating(current, attempt, outcome), at);
@@ -326,7 +311,7 @@ function takeExited(context: Context, exits: readonly ReportedExit[]): ApplyResu
 /** The leader has allowed it with its order to stop, but the node may have got a notice since. */
 function takeReleased({ state, job, current, part, at }: Context): ApplyResult {
   const isHeld = current.kind === "terminating" && !isGone(part) && part.releasedAt === undefined;
-  if (!isHeld || !supports(current.attempt, "earlyRelease") || isAboutToGo(state, part.node)) return APPLIED;
+  if (!isHeld || isAboutToGo(state, part.node)) return APPLIED;
   moveJob(state, {
     ...job,
     state: withAttempt(current, withPart(current.attempt, { ...part, releasedAt: at })),
@@ -383,14 +368,12 @@ function takeStopped(context: Context, report: Report<"stopped">): ApplyResult {
  * failed GPU or a killed peer, which may be noticed later, excuses such a failure.
  */
 function endingStill(context: Context, attempt: Attempt, exits: readonly ReportedExit[]): ActiveState {
-  const { state, job, current, part, at } = context;
+  const { job, current, part, at } = context;
   const next = withAttempt(current, attempt);
   if (next.kind !== "terminating") return next;
   const { outcome } = next;
   const classified = outcome.kind === "succeed" ? (ownFailure(job, part.node, exits) ?? outcome) : outcome;
-  const excused = supports(state, "peerFailures")
-    ? unlessPeerKilled(job, at, attempt, classified)
-    : classified;
+  const excused = unlessPeerKilled(job, at, attempt, classified);
   return { ...next, outcome: unlessNodeFailed(context, attempt, excused) };
 }
 
@@ -404,7 +387,7 @@ function unlessNodeFailed({ state, job, at }: Context, attempt: Attempt, outcome
 }
 
 function diskFailure(attempt: Attempt): string | null {
-  for (const { node, progress } of supports(attempt, "deletionGate") ? attempt.parts : []) {
+  for (const { node, progress } of attempt.parts) {
     const exit =
       "exits" in progress
         ? progress.exits.find(({ reason }) => reason?.startsWith(DISK_FILLED_BY))

@@ -1,5 +1,4 @@
 import type { ApplyResult } from "../../model/command.ts";
-import { supports } from "../../model/format.ts";
 import { withSealed } from "../../model/secrets/secret.ts";
 import { confine } from "../../model/users/confinement.ts";
 import type { ResubmitSweep, StopSweep, SubmitSweep, SubmitTrial } from "../../model/job/sweep-command.ts";
@@ -17,7 +16,7 @@ import type { State } from "../state.ts";
 import { enterJob } from "../transition.ts";
 import { whySourceIsBroken } from "./jobs.ts";
 import { updatedSpec } from "../../model/job/job-change.ts";
-import { confinementByName } from "../../model/users/legacy-confinement.ts";
+import { confinementByName } from "../../model/users/confinement-by-name.ts";
 import { pinBestTrials } from "../sweep-outcome.ts";
 
 /** The same request id always names the same sweep. */
@@ -28,10 +27,16 @@ export function submitSweep(state: State, command: SubmitSweep): ApplyResult {
   const id = nextJob(state);
   const queuedFrom = Math.max(at, state.newestQueuedFrom);
   const asked = { id, requestId, submittedAt: at, queuedFrom, submittedBy };
-  const isAdmitted = supports(state, "principals") && sweep.credential !== undefined;
-  const confinement = isAdmitted ? {} : confinementByName(state.mesh, submittedBy);
-  const naming = supports(state, "sweepRules") && { readableNames: true as const };
-  state.putSweep({ ...asked, ...sweep, ...naming, ...confinement, next: 0, again: [], stopped: null });
+  const confinement = sweep.credential === undefined && confinementByName(state.mesh, submittedBy);
+  state.putSweep({
+    ...asked,
+    ...sweep,
+    readableNames: true,
+    ...confinement,
+    next: 0,
+    again: [],
+    stopped: null,
+  });
   return { kind: "job", job: id };
 }
 
@@ -50,10 +55,9 @@ export function submitTrial(state: State, { at, spec }: SubmitTrial): ApplyResul
 
   const linked = withSources(state, spec, sweep, at);
   if (typeof linked === "string") {
-    const isSkipped = sweep.next === 0 && supports(state, "sweepDependencies");
     state.putSweep({
       ...sweep,
-      ...(isSkipped && { skipped: true }),
+      ...(sweep.next === 0 && { skipped: true }),
       stopped: `trial ${trial.index}: ${linked}`,
     });
     letFollow(state, sweep, at);
@@ -77,7 +81,7 @@ export function submitTrial(state: State, { at, spec }: SubmitTrial): ApplyResul
   const next = sweep.again.length > 0 ? sweep.next : sweep.next + 1;
   const { data: pinned = [] } = sweep;
   const added = whole.data?.filter(({ name }) => !pinned.some((one) => one.name === name));
-  const data = supports(state, "sweepData") && added !== undefined && { data: [...pinned, ...added] };
+  const data = added !== undefined && { data: [...pinned, ...added] };
   const inputs = defined({ inputsFrom: whole.inputsFrom });
   state.putSweep({ ...sweep, ...data, ...inputs, next, again: without(sweep.again, first) });
   return { kind: "job", job: submission.id };

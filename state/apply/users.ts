@@ -1,6 +1,5 @@
 import type { ApplyResult } from "../../model/command.ts";
 import { defined } from "../../model/defined.ts";
-import { supports } from "../../model/format.ts";
 import { whyNotForLogin, whyUsedUp } from "../../model/tokens/join-token.ts";
 import type { LogIn, RemovePerson, SetPerson } from "../../model/users/user-command.ts";
 import { personalName, USERS_MAX, type UserRecord } from "../../model/users/user.ts";
@@ -27,7 +26,7 @@ export function setPerson(state: State, command: SetPerson): ApplyResult {
     const number = isNew
       ? Math.max(state.mesh.restoreEpoch ?? 0, ...users.map((user) => user.number)) + 1
       : known.number;
-    const isNameReused = known?.removed !== undefined && supports(state, "reusedNames");
+    const isNameReused = known?.removed !== undefined;
     const before: UserRecord = isNew
       ? { name, number, role: "contributor", at, by, ...(isNameReused && { isNameReused }) }
       : known;

@@ -1,6 +1,5 @@
 import type { ApplyResult, ConfigureMesh, RecoverMesh, SetVote } from "../../model/command.ts";
 import { defined } from "../../model/defined.ts";
-import { supports } from "../../model/format.ts";
 import { jobFloorOfRecovery, machineFloorOfRecovery } from "../numbering.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused } from "../refusal.ts";
@@ -67,7 +66,7 @@ export function recoverMesh(state: State, command: RecoverMesh): ApplyResult {
     if (node !== null) state.putNode({ ...node, leftBehindAt: command.at, vote: "barred" });
   }
   const survivor = state.nodes.get(command.survivor);
-  const isWiped = command.restoreEpoch !== undefined && supports(state, "artifacts");
+  const isWiped = command.restoreEpoch !== undefined;
   if (survivor !== undefined) state.putNode({ ...survivor, vote: "automatic", ...(isWiped && { isWiped }) });
   return APPLIED;
 }

@@ -1,8 +1,7 @@
 import { parseLogsKey, type NoteCopies } from "../../model/copies.ts";
-import { supports } from "../../model/format.ts";
 import { jobId, type NodeId } from "../../model/ids.ts";
 import type { CheckpointLabel } from "../../model/job/checkpoint.ts";
-import { activeAttempt, endedAttempts, isTerminal } from "../../model/job/job.ts";
+import { activeAttempt, endedAttempts } from "../../model/job/job.ts";
 import { parseResultsKey } from "../../model/job/results.ts";
 import type { NoteMachine } from "../../model/pool/cloud-command.ts";
 import { isPurged } from "../apply/purge.ts";
@@ -46,7 +45,6 @@ export function indexExpected(view: StateView, now: number): (node: NodeId) => r
 export function isAdoptable({ mesh, jobs }: StateView, { job: id, step }: CheckpointLabel): boolean {
   const [job, recoveredAt] = [jobs.get(jobId(id)), mesh?.recoveredAt];
   if (job === undefined || !recoveredAt || job.removed !== undefined) return false;
-  if (isTerminal(job.state) && !supports({ mesh }, "newestSaves")) return false;
   const last = activeAttempt(job) ?? job.history.findLast(({ startedAt }) => startedAt !== null);
   return Math.max(job.submittedAt, last?.placedAt ?? 0) <= recoveredAt && isNewest(job, step);
 }
@@ -94,5 +92,5 @@ export function noteExpiry(
   };
   const changes = ids.filter(isCounted).map((id) => ({ id, node, isThere: false }));
   if (changes.length === 0) return null;
-  return { kind: "noteCopies", at, changes, ...(supports(view, "deletionGate") && { isExpiry: true }) };
+  return { kind: "noteCopies", at, changes, isExpiry: true };
 }

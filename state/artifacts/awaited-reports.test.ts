@@ -1,13 +1,12 @@
 import { expect, it } from "vitest";
-import { FORMAT } from "../../model/format.ts";
 import { nodeId, type JobId } from "../../model/ids.ts";
 import { REPORT_HOLD } from "../../model/job/job-change.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
 import { listUnreported } from "./awaited-reports.ts";
 
-function restored(format = FORMAT) {
+function restored() {
   const cluster = new TestCluster();
-  for (const name of ["head", "a", "b"]) cluster.register(name, { format });
+  for (const name of ["head", "a", "b"]) cluster.register(name);
   const saving = cluster.submit({ checkpoint: { path: "out", savedBy: "firstNode" } });
   const plain = cluster.submit();
   cluster.must({
@@ -59,10 +58,4 @@ it("releases no job that its user has not released", () => {
   const { cluster, saving, report } = restored();
   for (const name of ["head", "a", "b"]) report(name);
   expect(cluster.job(saving).held).toEqual({ by: "mesh restore" });
-});
-
-it("waits for no report of daemons that are too old to give one", () => {
-  const { cluster, saving, release } = restored(6);
-  release(saving);
-  expect(cluster.job(saving).held).toBeUndefined();
 });

@@ -1,8 +1,7 @@
 /**
  * A backup lacks the checkpoints that were saved after it. The nodes have them, so a job that is released after a restore stays
- * held until each node has reported its checkpoints or is lost. From format 7 on.
+ * held until each node has reported its checkpoints or is lost.
  */
-import { supports } from "../../model/format.ts";
 import type { NodeId } from "../../model/ids.ts";
 import { REPORT_HOLD } from "../../model/job/job-change.ts";
 import { isLive, type JobRecord, type JobSummary } from "../../model/job/job.ts";
@@ -32,9 +31,7 @@ export function mayLackCheckpoint(view: StateView, job: JobRecord): boolean {
 
 /** Whether it is too early to continue this ended job: it may have been requeued after the backup. */
 export function awaitsReports(view: StateView, job: JobSummary): boolean {
-  return (
-    supports(view, "newestSaves") && predatesRestore(view, job) && listUnreported(view).awaited.length > 0
-  );
+  return predatesRestore(view, job) && listUnreported(view).awaited.length > 0;
 }
 
 function predatesRestore(view: StateView, job: JobSummary): boolean {

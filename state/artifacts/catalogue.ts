@@ -1,5 +1,4 @@
 import { isDigest, logsKey } from "../../model/copies.ts";
-import { supports } from "../../model/format.ts";
 import { nodeId, type JobId, type NodeId } from "../../model/ids.ts";
 import {
   activeAttempt,
@@ -251,8 +250,7 @@ function* resultsOf(
 ): Generator<Artifact> {
   const isKept = (job.spec.outputs?.keep ?? 1) > 1;
   // The audit must find these, because the checkpoint expires in their favour.
-  const replacesCheckpoint =
-    supports(view, "deletionGate") && isFinished(job) && now < allRetainedUntil(view, job);
+  const replacesCheckpoint = isFinished(job) && now < allRetainedUntil(view, job);
   const hasRecord = view.files.copied.has(job.id);
   if (job.removed !== undefined || !(isKept || replacesCheckpoint || hasRecord || leaving.size > 0)) return;
   for (const attempt of endedAttempts(job))

@@ -5,7 +5,6 @@ import { hasNotice, type NodeRecord } from "../../model/node/node.ts";
 import { nextPurge } from "../apply/purge.ts";
 import type { StateView } from "../state-view.ts";
 import { holdersOf, type Artifact } from "./catalogue.ts";
-import { supports } from "../../model/format.ts";
 import { jobId } from "../../model/ids.ts";
 import { decideDeletion } from "./gate.ts";
 import { CatalogueLookup } from "./lookup.ts";
@@ -21,7 +20,7 @@ export const LOST_SPOT_MS_MAX = 7 * EVICTED_MS_MAX;
 /** The next command that keeps the state from growing with age; null for none. This reads every job. */
 export function nextCleanUp(view: StateView, all: ReadonlyMap<string, Artifact>, at: number): Command | null {
   const emptying = nextEmptying(view, all, at);
-  if (emptying !== null || !supports(view, "deletionGate")) return emptying;
+  if (emptying !== null) return emptying;
   const lookup = new CatalogueLookup(view, at);
   const evicted = view.nodes.values().find((node) => isToBeForgotten(lookup, node));
   if (evicted !== undefined)

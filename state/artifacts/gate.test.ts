@@ -9,13 +9,14 @@ import { catalogue, holdersOf } from "./catalogue.ts";
 import { decideDeletion } from "./gate.ts";
 import { CatalogueLookup } from "./lookup.ts";
 import { keepsContent } from "./plan.fixture.ts";
+import { recordAllHolders } from "./record-holders.ts";
 
 const DAY_MS = 86_400_000;
 const content = (digit: string, ...nodes: string[]) => ({ id: digit.repeat(64), bytes: 1, nodes });
 
-function meshOf(format: number, ...names: string[]): TestCluster {
+function meshOf(...names: string[]): TestCluster {
   const cluster = new TestCluster();
-  for (const name of names) cluster.register(name, { format, spot: name.startsWith("spot") });
+  for (const name of names) cluster.register(name, { spot: name.startsWith("spot") });
   return cluster;
 }
 
@@ -41,8 +42,8 @@ function save(cluster: TestCluster, job: JobId, digit: string, ...nodes: string[
 const kept = ({ state, now }: TestCluster, node: string, digits: string): string =>
   digits.replaceAll(/./g, (digit) => (keepsContent(state, node, digit.repeat(64), now) ? digit : ""));
 
-it("migrates the holders of equal contents, so that they outlast the owner that named them", () => {
-  const cluster = meshOf(4, "a", "b", "c", "d");
+it("records all holders of equal contents, so that they outlast the owner that named them", () => {
+  const cluster = meshOf("a", "b", "c", "d", "e");
   const put = (name: string, ...nodes: string[]) =>
     cluster.must({
       kind: "setDataSet",
@@ -54,16 +55,17 @@ it("migrates the holders of equal contents, so that they outlast the owner that 
     });
   put("x", "a", "b");
   put("y", "c", "d");
-  for (const name of "abcd") cluster.register(name);
+  cluster.state.files.putCopies({ id: content("e").id, added: [nodeId("e")], lacking: [nodeId("b")] });
+  recordAllHolders(cluster.state, cluster.now);
   put("y");
   expect(
     [...catalogue(cluster.state, cluster.now).values()].map((one) => holdersOf(cluster.state, one)),
-  ).toEqual([["a", "b", "c", "d"]]);
+  ).toEqual([["a", "c", "d", "e"]]);
   expect(kept(cluster, "d", "e")).toBe("e");
 });
 
 it("keeps the last checkpoint and the code of a cancelled job until it is removed", () => {
-  const cluster = meshOf(5, "a", "b");
+  const cluster = meshOf("a", "b");
   const job = savingJob(cluster, "a");
   save(cluster, job, "2", "a", "b");
   cluster.cancel(job);
@@ -81,7 +83,7 @@ it.each([
   ["a", true, "1"],
   ["spot", false, "1"],
 ])("lets a checkpoint expire only if the results on %s (lost: %s) are safe", (node, isLost, left) => {
-  const cluster = meshOf(5, "a", "b", "spot");
+  const cluster = meshOf("a", "b", "spot");
   const job = savingJob(cluster, node);
   cluster.exit(job, node);
   cluster.stop(job);
@@ -91,7 +93,7 @@ it.each([
 });
 
 it("keeps the last replicated checkpoint while newer ones have one copy", () => {
-  const cluster = meshOf(5, "a", "b");
+  const cluster = meshOf("a", "b");
   const job = savingJob(cluster, "a");
   for (const digit of "234") save(cluster, job, digit, "a");
   expect(kept(cluster, "a", "1234")).toBe("134");
@@ -100,7 +102,7 @@ it("keeps the last replicated checkpoint while newer ones have one copy", () => 
 });
 
 it("supersedes a checkpoint directory once the next attempt's save is safe", () => {
-  const cluster = meshOf(5, "a", "b", "spot");
+  const cluster = meshOf("a", "b", "spot");
   const job = savingJob(cluster, "a");
   const decide = () =>
     decideDeletion(new CatalogueLookup(cluster.state, cluster.now), nodeId("a"), {
@@ -117,7 +119,7 @@ it("supersedes a checkpoint directory once the next attempt's save is safe", () 
 });
 
 it.each(["scaleDown", "removal", "eviction"] as const)("counts no silent or departing holder: %s", (kind) => {
-  const cluster = meshOf(5, "a", "b", "c");
+  const cluster = meshOf("a", "b", "c");
   const set = { ...content("e", "a", "b"), files: 1 };
   cluster.must({
     kind: "setDataSet",
@@ -146,7 +148,7 @@ it.each(["scaleDown", "removal", "eviction"] as const)("counts no silent or depa
 });
 
 it("keeps a copy that is not on record while the holder is silent", () => {
-  const cluster = meshOf(5, "a", "b");
+  const cluster = meshOf("a", "b");
   save(cluster, savingJob(cluster, "a"), "2", "a");
   expect(kept(cluster, "b", "2")).toBe("");
   const { id: node, session } = cluster.node("a");
@@ -155,7 +157,7 @@ it("keeps a copy that is not on record while the holder is silent", () => {
 });
 
 it("uses no retry for a job that fails on a disk which another has filled", () => {
-  const cluster = meshOf(5, "a", "b");
+  const cluster = meshOf("a", "b");
   const job = savingJob(cluster, "a");
   cluster.must(
     cluster.report(job, "a", {
@@ -170,7 +172,7 @@ it("uses no retry for a job that fails on a disk which another has filled", () =
 });
 
 it("purges a removed array with its tasks after a month, and never uses their numbers again", () => {
-  const cluster = meshOf(5, "a");
+  const cluster = meshOf("a");
   const array = cluster.submitArray(2);
   cluster.run(memberId(array, 0), "a");
   cluster.cancel(array);
@@ -191,7 +193,7 @@ it("purges a removed array with its tasks after a month, and never uses their nu
 });
 
 it.each([31, -31])("counts no time for a jump of the clock by %d days", (days) => {
-  const cluster = meshOf(5, "a", "b");
+  const cluster = meshOf("a", "b");
   const job = savingJob(cluster, "a");
   cluster.skip(days * DAY_MS);
   cluster.must({ kind: "noteClockJump", at: cluster.now, byMs: days * DAY_MS });

@@ -1,5 +1,4 @@
 import { instantAfter } from "../../model/clock-jump.ts";
-import { supports } from "../../model/format.ts";
 import { jobId, type NodeId } from "../../model/ids.ts";
 import { activeAttempt, endedAttempts } from "../../model/job/job.ts";
 import { RETENTION_MS, storedContents } from "../../model/job/retention.ts";
@@ -154,7 +153,7 @@ function forJobFiles(lookup: CatalogueLookup, { kind, id }: StoredFiles): Verdic
   const isReplaced = newest.parts
     .flatMap((part) => lookup.find(part.id) ?? [])
     .every((part) => isSafe(view, part));
-  return isReplaced && supports(view, "deletionGate")
+  return isReplaced
     ? { kind: "superseded", generation: newest.attempt < attempt ? 0 : (past.generation ?? 0) }
     : keep("the newest checkpoint is not replicated");
 }
@@ -162,7 +161,7 @@ function forJobFiles(lookup: CatalogueLookup, { kind, id }: StoredFiles): Verdic
 function forNode(lookup: CatalogueLookup, name: NodeId, { kind, goesWith }: WholeNode): Verdict {
   const { view } = lookup;
   const node = view.nodes.get(name);
-  if (node === undefined || !supports(view, "artifacts")) return DELETE;
+  if (node === undefined) return DELETE;
   const unknown = describeUnknownFiles(view, name);
   if (unknown !== null) return keep(unknown);
   const { keeps, countsOn } = RULES[kind][decidePresence(lookup, node, kind)];
@@ -214,7 +213,7 @@ export function isWorthKeeping({ copies, encoding }: Artifact, keeps: Rule["keep
 export function mayHaveUnknownFiles(view: StateView, name: NodeId): boolean {
   const { id = "", restoreEpoch = 0 } = view.mesh ?? {};
   const machine = view.cloud.machines.get(name);
-  if (machine === undefined || !supports(view, "deletionGate")) return false;
+  if (machine === undefined) return false;
   const isClean = machine.audit?.epoch === restoreEpoch && machine.audit.unknown.length === 0;
   return (machineNumber(id, name) ?? Infinity) <= restoreEpoch && !isClean;
 }

@@ -1,4 +1,3 @@
-import { supports } from "../../model/format.ts";
 import { nodeId, type NodeId } from "../../model/ids.ts";
 import type { CheckpointRecord } from "../../model/job/checkpoint.ts";
 import type { Code, JobSpec } from "../../model/job/job.ts";
@@ -9,8 +8,7 @@ type View = Pick<StateView, "files" | "nodes" | "mesh">;
 /** The nodes that have had a copy of an upload or a checkpoint. Some may lack it now, or have left the mesh. */
 export function namedNodes(view: View, { id, nodes }: Pick<Code, "id" | "nodes">): readonly NodeId[] {
   const copies = view.files.copies.get(id);
-  if (copies !== undefined && supports(view, "deletionGate")) return [...copies.added, ...copies.lacking];
-  return [...new Set([...nodes.map(nodeId), ...(copies?.added ?? [])])];
+  return copies === undefined ? [...new Set(nodes.map(nodeId))] : [...copies.added, ...copies.lacking];
 }
 
 /** As many as a checkpoint's record may name. */

@@ -1,5 +1,4 @@
 import { isDigest, parseLogsKey } from "../../model/copies.ts";
-import { supports } from "../../model/format.ts";
 import { jobId, nodeId, type JobId, type NodeId } from "../../model/ids.ts";
 import { endedAttempts } from "../../model/job/job.ts";
 import { parseResultsKey } from "../../model/job/results.ts";
@@ -41,7 +40,7 @@ export class CatalogueLookup {
     const origin = parseLogsKey(id);
     if (origin !== null) return [...logsOnNodes(this.view, [origin])][0];
     if (!isDigest(id)) return this.#findResults(id);
-    const hasAllHolders = supports(this.view, "deletionGate") && this.view.files.copies.has(id);
+    const hasAllHolders = this.view.files.copies.has(id);
     const uses: Artifact[] = [];
     for (const use of this.#uses(id)) {
       uses.push(use);
@@ -69,10 +68,9 @@ export class CatalogueLookup {
   /** @param withUnrecorded also the results that only the jobs themselves name; a pool's machine has none */
   heldBy(node: NodeId, withUnrecorded = false): readonly Artifact[] {
     const { view, now } = this;
-    const named =
-      withUnrecorded || !supports(view, "deletionGate")
-        ? [...catalogue(view, now, withUnrecorded ? [node] : []).values()]
-        : [...view.files.recordedOn(node)].flatMap((id) => this.find(id) ?? []);
+    const named = withUnrecorded
+      ? [...catalogue(view, now, [node]).values()]
+      : [...view.files.recordedOn(node)].flatMap((id) => this.find(id) ?? []);
     return named.filter((artifact) => holdersOf(view, artifact).includes(node));
   }
 

@@ -1,5 +1,4 @@
 import { hasNotice } from "../../model/node/node.ts";
-import { supports } from "../../model/format.ts";
 import type { NodeId } from "../../model/ids.ts";
 import { activeAttempt, isTerminal, type Attempt, type JobSummary } from "../../model/job/job.ts";
 import { nodeTimeoutMs } from "../../model/job/pause.ts";
@@ -55,10 +54,7 @@ export function targetsOf(view: StateView, { artifact, why, safe }: DueCopy): re
       isAtRest(view, artifact, holders) ? isPermanent(view, node) : durability(view, node) > floor,
     );
   // While no node that stays takes a model, a second copy anywhere is better than none.
-  const interim =
-    why === "eager" && safe < COPIES && supports(view, "deletionGate")
-      ? find((node) => !stays(view, node)).slice(0, 1)
-      : [];
+  const interim = why === "eager" && safe < COPIES ? find((node) => !stays(view, node)).slice(0, 1) : [];
   return [...find((node) => stays(view, node)), ...interim];
 }
 
@@ -131,7 +127,7 @@ function durabilityNeeded(view: StateView, { kind, job: id }: Artifact, holders:
     return DURABILITY.permanent;
   const job = kind === "checkpoint" && id !== undefined ? view.jobs.get(id) : undefined;
   const isGang = job !== undefined && activeAttempt(job) !== null && job.spec.nodeCount > 1;
-  return isGang && supports(view, "checkpointParts") ? DURABILITY.scaled : DURABILITY.permanent;
+  return isGang ? DURABILITY.scaled : DURABILITY.permanent;
 }
 
 /** Null unless these results are at risk, and should be moved now. */
@@ -157,26 +153,12 @@ function isSettled(
   { job: id, attempt, atRisk, isExpendable, notCopied }: ResultPart,
 ): boolean {
   const job = view.jobs.get(id);
-  if (
-    job === undefined ||
-    atRisk !== "limited" ||
-    isExpendable ||
-    notCopied ||
-    !supports(view, "deletionGate")
-  )
-    return false;
+  if (job === undefined || atRisk !== "limited" || isExpendable || notCopied) return false;
   return (job.steps?.at(-1)?.attempt ?? 0) > attempt || (isTerminal(job.state) && job.attempts === attempt);
 }
 
 function canRepair(view: StateView, artifact: Artifact, holders: readonly NodeId[]): boolean {
-  const { id, kind, job, encoding, copies } = artifact;
-  // Older formats can record the copies of inputs, and of the checkpoints of jobs that have not ended.
-  if (!supports(view, "artifacts") && encoding.kind === "folders") return encoding.isInput;
-  if (
-    !supports(view, "artifacts") &&
-    !(kind === "checkpoint" && job !== undefined && view.files.readers.has(job))
-  )
-    return false;
+  const { id, encoding, copies } = artifact;
   if (copies === 1 && !holders.some((node) => view.nodes.get(node)?.leaving?.holdsArtifacts)) return false;
   if (sourcesOf(view, artifact).length > 0) return true;
   // `outputs.keep` makes copies of which the mesh learns only by asking.

@@ -1,6 +1,5 @@
 import type { ApplyResult, Command } from "../../model/command.ts";
 import { isDigest, parseLogsKey, type NoteCopies } from "../../model/copies.ts";
-import { supports } from "../../model/format.ts";
 import { nodeId, type NodeId } from "../../model/ids.ts";
 import type { Code } from "../../model/job/job.ts";
 import { storedContents } from "../../model/job/retention.ts";
@@ -54,7 +53,6 @@ function noteReport(state: State, id: NodeId): void {
 
 /** Called before a command is applied. The result brings the records of holders up to date once it is accepted. */
 export function prepareHolders(state: State, command: Command): () => void {
-  if (!supports(state, "deletionGate")) return () => undefined;
   const stored = storedBy(command);
   const released = command.kind === "noteCheckpoint" ? namedDigests(state.jobs.get(command.job)) : [];
   // Nodes may have deleted the copies that the record of an unneeded digest names.
@@ -71,16 +69,26 @@ export function prepareHolders(state: State, command: Command): () => void {
   };
 }
 
-/** The migration to format 5: each needed digest gets a record with the holders that any of its owners names. */
+/**
+ * For a state whose records of digests have only the changes to their first holders: each needed digest gets a record
+ * with the holders that any of its owners names.
+ */
 export function recordAllHolders(state: State, at: number): void {
-  const lookup = new CatalogueLookup(state, at);
   const { copies, owners } = state.files;
-  for (const id of new Set(
-    [...catalogue(state, at).keys(), ...copies.keys(), ...owners.keys()].filter(isDigest),
-  )) {
-    const artifact = lookup.find(id);
-    if (artifact === undefined) state.files.removeCopies(id);
-    else state.files.putCopies({ id, added: holdersOf(state, artifact).toSorted(), lacking: [] });
+  const changes = new Map(copies.entries().filter(([id]) => isDigest(id)));
+  // A record would hide the holders that the owners name.
+  for (const id of changes.keys()) state.files.removeCopies(id);
+  const lookup = new CatalogueLookup(state, at);
+  const ids = new Set([...catalogue(state, at).keys(), ...changes.keys(), ...owners.keys()].filter(isDigest));
+  for (const artifact of [...ids].flatMap((id) => lookup.find(id) ?? [])) {
+    const { id, named } = artifact;
+    const { added = [], lacking = [] } = changes.get(id) ?? {};
+    const all = holdersOf(state, { ...artifact, named: [...named, ...added] });
+    state.files.putCopies({
+      id,
+      added: all.filter((node) => !lacking.includes(node)).toSorted(),
+      lacking: [],
+    });
   }
 }
 
@@ -122,8 +130,6 @@ function dropHolder({ files }: State, id: string, node: NodeId): void {
 /** A digest may have got a new owner since the leader looked. */
 function forgetUnneeded(state: State, ids: Iterable<string>, at: number): void {
   const lookup = new CatalogueLookup(state, at);
-  const unneeded = [...ids].filter(
-    (id) => !(supports(state, "deletionGate") && isDigest(id) && lookup.needs(id)),
-  );
+  const unneeded = [...ids].filter((id) => !(isDigest(id) && lookup.needs(id)));
   for (const id of unneeded) state.files.removeCopies(id);
 }

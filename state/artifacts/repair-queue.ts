@@ -1,13 +1,11 @@
 import { backoffMs } from "../../runtime/backoff.ts";
 import type { JobId, NodeId } from "../../model/ids.ts";
-import { formatOf } from "../format.ts";
 import type { StateView } from "../state-view.ts";
 import { catalogue, recentArtifacts, type Artifact } from "./catalogue.ts";
 import { isToBeEmptied } from "./clean-up.ts";
 import { CatalogueLookup } from "./lookup.ts";
 import { canHold, durability, isPermanent } from "./placement.ts";
 import { dueCopies, restoredBy, targetsOf, type DueCopy } from "./plan.ts";
-import { supports } from "../../model/format.ts";
 
 const BACKOFF = { firstMs: 1_000, maxMs: 120_000 };
 const SCAN_EVERY_MS = 24 * 3_600_000;
@@ -147,17 +145,13 @@ function describeMesh(view: StateView): string {
     .keys()
     .filter((node) => canHold(view, node))
     .take(ENOUGH_NODES);
-  return [formatOf(view), view.files.audits, [...holders].length, ...describeNodes(view, true)].join();
+  return [view.files.audits, [...holders].length, ...describeNodes(view, true)].join();
 }
 
-/** Before format 5, the records do not say all that a node holds, so each node counts as permanent. */
 function describeNodes(view: StateView, permanent: boolean): Map<NodeId, string> {
   const nodes = view.nodes
     .values()
-    .filter(
-      ({ id, facts }) =>
-        facts !== null && permanent === (isPermanent(view, id) || !supports(view, "deletionGate")),
-    );
+    .filter(({ id, facts }) => facts !== null && permanent === isPermanent(view, id));
   return new Map(
     nodes.map(({ id, state }) => [id, `${canHold(view, id)} ${state.kind} ${durability(view, id)}`]),
   );

@@ -1,5 +1,4 @@
 import { instantAfter } from "../../model/clock-jump.ts";
-import { supports } from "../../model/format.ts";
 import type { CheckpointRecord } from "../../model/job/checkpoint.ts";
 import type { JobSummary } from "../../model/job/job.ts";
 import { resultsKey } from "../../model/job/results.ts";
@@ -23,7 +22,7 @@ export function allRetainedUntil(view: View, { state, removed }: JobSummary): nu
 export function retainedUntil(view: View, job: JobSummary): number {
   const until = allRetainedUntil(view, job);
   if (job.steps === undefined || job.removed !== undefined || until === Infinity) return until;
-  if (!supports(view, "deletionGate") || isCheckpointInResults(view, job)) return until;
+  if (isCheckpointInResults(view, job)) return until;
   const contents = [...storedContents(withoutNamedData(job.spec)), ...(job.steps.at(-1)?.parts ?? [])];
   // Without a record it has expired before.
   return contents.every(({ id }) => view.files.copies.has(id)) ? Infinity : until;

@@ -1,5 +1,4 @@
 /** A machine's container engine is known only by the jobs that it refuses or prepares. Other nodes have no record. */
-import { supports } from "../../model/format.ts";
 import type { NodeId } from "../../model/ids.ts";
 import type { Machine } from "../../model/pool/machine.ts";
 import type { State } from "../state.ts";
@@ -21,7 +20,7 @@ export function findDeadEngine(machine: Machine, now: number): string | null {
 
 export function noteEngineOutage(state: State, name: NodeId, at: number, reason: string): void {
   const machine = state.cloud.machines.get(name);
-  if (machine === undefined || !supports(state, "engineOutages")) return;
+  if (machine === undefined) return;
   const since = findEngineOutage(machine, at)?.since ?? at;
   state.cloud.put({ kind: "machine", machine: { ...machine, engineOutage: { since, at, reason } } });
 }

@@ -1,5 +1,4 @@
 import { defined } from "../../model/defined.ts";
-import { supports } from "../../model/format.ts";
 import { findPlan, listChoices, type ChosenPlan } from "../../model/pool/choice.ts";
 import { takesPlace, type Machine } from "../../model/pool/machine.ts";
 import type { MachineShape, PoolPlan } from "../../model/pool/pool-plan.ts";
@@ -11,15 +10,12 @@ import { expectedGpus, workingGpus } from "./probation.ts";
 
 /** What a machine of the pool really has. It counts from then on, because the plan may promise more. */
 export function shapeSeen(
-  view: Pick<PlanView, "mesh">,
   { machine }: PoolPlan,
-  { inventory, architecture, canMount, format }: NodeFacts,
+  { inventory, architecture, canMount }: NodeFacts,
 ): MachineShape {
   const { gpus, slots: cpus, memoryMiB } = inventory;
   const seen = { ...machine, gpus: gpus.length, gpuName: gpus[0]?.name ?? machine.gpuName, cpus, memoryMiB };
-  return supports(view, "machinePlatform")
-    ? { ...seen, platform: defined({ architecture, canMount, format }) }
-    : seen;
+  return { ...seen, platform: defined({ architecture, canMount }) };
 }
 
 /** The node that a machine of the pool will be once it has joined and is ready. */

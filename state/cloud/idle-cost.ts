@@ -1,4 +1,3 @@
-import { supports } from "../../model/format.ts";
 import type { NodeId } from "../../model/ids.ts";
 import { dayOf, DAYS_MAX, withIdleSum, type IdleSum } from "../../model/job/day-sums.ts";
 import { machinePrice } from "../../model/pool/choice.ts";
@@ -10,7 +9,6 @@ const DAY_MS = 86_400_000;
 
 /** Begins the idle time of those of these nodes that are machines of a pool, and have no job. */
 export function beginIdleTime(state: State, nodes: readonly NodeId[], at: number): void {
-  if (!supports(state, "poolChoices")) return;
   for (const machine of nodes.flatMap((name) => state.cloud.machines.get(name) ?? []))
     if (machine.unusedSince === undefined && state.allocationsOf(machine.name).length === 0)
       state.cloud.put({ kind: "machine", machine: { ...machine, unusedSince: at } });

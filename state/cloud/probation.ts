@@ -1,4 +1,3 @@
-import { supports } from "../../model/format.ts";
 import { planFor, withFaults } from "../../model/pool/choice.ts";
 import type { Machine } from "../../model/pool/machine.ts";
 import type { PoolPlan } from "../../model/pool/pool-plan.ts";
@@ -25,13 +24,12 @@ export function failsByVanishing({ probation, spot, state }: Machine): boolean {
   return probation !== undefined && (state.kind === "made" || (state.kind === "joined" && !spot));
 }
 
-/** Counts a machine on probation against its choice, once. Before format 6, it counts against its pool. */
+/** Counts a machine on probation against its choice, once. */
 export function failMachine(state: State, machine: Machine, failure: string, at: number): void {
-  const { name, pool, probation, askedAt = at } = machine;
+  const { name, pool, choice, probation, askedAt = at } = machine;
   const plan = state.cloud.plans.get(pool);
   if (plan === undefined || probation === undefined || probation.failure !== undefined) return;
   state.cloud.put({ kind: "machine", machine: { ...machine, probation: { ...probation, failure } } });
-  const choice = supports(state, "choiceFaults") ? machine.choice : undefined;
   const before = planFor(plan, choice).failures;
   if (before !== undefined && askedAt <= before.at) return;
   const failures = {

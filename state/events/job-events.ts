@@ -12,8 +12,6 @@ import { findDisplacement, findRequeuingPreemption } from "../../model/job/preem
 import { EVENT_NODES_MAX, type EventKind, type MeshEvent } from "../../model/events/mesh-event.ts";
 import { formatIndexes } from "../../model/index-set.ts";
 import { formatInstant } from "../../model/text/instant.ts";
-import { supports } from "../../model/format.ts";
-import { listCheckpointWarnings } from "../checkpoint-warnings.ts";
 import { listWarnings } from "../job-warnings.ts";
 import { gpuIndexesOn } from "../nodes/held-gpus.ts";
 import type { StateView } from "../state-view.ts";
@@ -54,9 +52,7 @@ export function eventsOfWarnings(
   job: JobSummary,
 ): readonly Happening[] {
   if (!isLive(before) || !isWholeJob(job)) return [];
-  // Older voters must give each event the same id.
-  const list = supports(view, "jobWarnings") ? listWarnings : listCheckpointWarnings;
-  const added = list(view, job).filter((warning) => !list(view, before).includes(warning));
+  const added = listWarnings(view, job).filter((warning) => !listWarnings(view, before).includes(warning));
   return added.map((warning) => ({
     kind: "job.warning",
     ...identifyJob(job),

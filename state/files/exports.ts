@@ -1,6 +1,5 @@
 import { defined } from "../../model/defined.ts";
 import type { Fault } from "../../model/fault.ts";
-import { supports } from "../../model/format.ts";
 import { nodeId, type NodeId, type PoolId } from "../../model/ids.ts";
 import type { CheckpointRecord } from "../../model/job/checkpoint.ts";
 import {
@@ -88,7 +87,7 @@ function findUnexported(
     step.parts.every((part) => located(view, part).nodes.some((name) => view.nodes.has(nodeId(name))));
   const { whole, finished, forced } = chooseCheckpoints(view, job, now);
   const newest = forced ?? whole;
-  const first = supports(view, "forcedExports") ? (finished ?? whole) : undefined;
+  const first = finished ?? whole;
   const after = first?.name;
   if (isOpen(first)) return { step: first };
   return isOpen(newest) ? { step: newest, ...defined({ after }) } : undefined;

@@ -1,12 +1,11 @@
 import type { ApplyResult } from "../../model/command.ts";
-import { supports } from "../../model/format.ts";
 import type { JobId, NodeId } from "../../model/ids.ts";
 import { indexesOf } from "../../model/index-set.ts";
 import { memberId } from "../../model/job/job-array.ts";
 import type { Attempt, JobRecord, JobSpec, Part, PastAttempt } from "../../model/job/job.ts";
 import { resultsKey, type NoteResultCopy, type ResultPart } from "../../model/job/results.ts";
 import { hasNotice } from "../../model/node/node.ts";
-import { isPermanent, survivesScaleDown } from "../artifacts/placement.ts";
+import { isPermanent } from "../artifacts/placement.ts";
 import { APPLIED, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
 import type { PlanView } from "../planning/what-if.ts";
@@ -59,41 +58,27 @@ export function neededInputs(view: StateView): ReadonlyMap<JobId, JobId> {
   return needed;
 }
 
-/** Whether results on this node are no longer at risk. */
-function isSafeHolder(state: State, node: NodeId): boolean {
-  return supports(state, "deletionGate") ? isPermanent(state, node) : survivesScaleDown(state, node);
-}
-
 /** Records the files that an attempt, which ends now, leaves on spot or autoscaled nodes, or has copied by itself. */
 export function noteResultsAtRisk(
   state: State,
-  { id: job, spec, history }: JobRecord,
+  { id: job, spec }: JobRecord,
   past: PastAttempt,
   { parts }: Attempt,
 ): void {
   const hasOnlyLogs = parts.every(({ progress }) => "noResults" in progress);
-  const hasGate = supports(state, "deletionGate");
-  const isEager =
-    supports(state, "artifacts") &&
-    past.outcome.kind !== "retry" &&
-    !hasOnlyLogs &&
-    (hasGate || state.nodes.size > 1);
+  const isEager = past.outcome.kind !== "retry" && !hasOnlyLogs;
   const atRisk = (spec.outputs?.keep ?? 1) > 1 ? "keep" : isEager ? "eager" : "limited";
-  const hasUnknownCopy = atRisk === "keep" && supports(state, "artifacts");
   const machines = parts.filter(
     ({ node }) =>
-      hasUnknownCopy ||
+      atRisk === "keep" ||
       state.cloud.machines.has(node) ||
-      ((isEager || (hasGate && !hasOnlyLogs)) && state.nodes.get(node)?.facts?.spot === true),
+      (!hasOnlyLogs && state.nodes.get(node)?.facts?.spot === true),
   );
   const hasOutput = past.startedAt !== null || past.outcome.kind === "fail";
-  if (!supports(state, "evacuation") || machines.length === 0 || !hasOutput) return;
-  const remembered = new Set(history.map(({ number }) => number));
-  const earlier =
-    state.files.copied.get(job)?.parts.filter(({ attempt }) => hasGate || remembered.has(attempt)) ?? [];
+  if (machines.length === 0 || !hasOutput) return;
+  const earlier = state.files.copied.get(job)?.parts ?? [];
   const added = machines.map((part): ResultPart => {
     const own = { job, attempt: past.number, node: part.node };
-    if (!hasGate) return { ...own, holders: [part.node], atRisk };
     // The node has reported the copies that `outputs.keep` has made.
     const id = resultsKey(job, past.number, part.node);
     const holders = [part.node, ...(state.files.copies.get(id)?.added ?? [])];
@@ -123,8 +108,7 @@ export function noteResultCopy(state: State, { part }: NoteResultCopy): ApplyRes
   const { job, attempt, node, lost, bytes, notCopied, noSpaceOn } = part;
   const isSame = (other: ResultPart): boolean => other.attempt === attempt && other.node === node;
   const { parts = [] } = state.files.copied.get(job) ?? {};
-  const isKnownJob =
-    supports(state, "artifacts") && state.jobs.has(job) && state.jobs.get(job)?.removed === undefined;
+  const isKnownJob = state.jobs.has(job) && state.jobs.get(job)?.removed === undefined;
   const own: ResultPart | undefined = isKnownJob ? { job, attempt, node, holders: [node] } : undefined;
   const known = parts.find(isSame) ?? resultParts(state, job).find(isSame) ?? own;
   if (known === undefined) return stale(`job ${job} has no results`);
@@ -133,8 +117,7 @@ export function noteResultCopy(state: State, { part }: NoteResultCopy): ApplyRes
     state.files.put({ job, parts: [...others, { ...known, noSpaceOn }] });
     return APPLIED;
   }
-  const isNamed = (name: NodeId): boolean =>
-    name === node || state.nodes.has(name) || !supports(state, "deletionGate");
+  const isNamed = (name: NodeId): boolean => name === node || state.nodes.has(name);
   const holders = [...new Set([...known.holders, ...part.holders])].filter(isNamed);
   const hasUnreadable = known.hasUnreadable ?? part.hasUnreadable;
   const safe = {
@@ -151,7 +134,7 @@ export function noteResultCopy(state: State, { part }: NoteResultCopy): ApplyRes
     lost === undefined
       ? { ...known, ...safe, ...(notCopied && { atRisk: "limited" as const }) }
       : { ...safe, lost };
-  const noted = holders.some((holder) => isSafeHolder(state, holder)) ? safe : unsafe;
+  const noted = holders.some((holder) => isPermanent(state, holder)) ? safe : unsafe;
   state.files.put({ job, parts: [...others, noted] });
   const copies = state.files.copies.get(resultsKey(job, attempt, node));
   if (copies !== undefined)

@@ -32,8 +32,8 @@ export function kindOf(facts: NodeFacts): NodeKind {
   const before = known.get(facts);
   if (before !== undefined) return before;
   const gpus = gpuTraitsOf(facts.inventory.gpus);
-  const { labels = [], site = FIRST_SITE, choice, architecture, canMount, format } = facts;
-  const platform = defined({ architecture, ...(canMount === false && { canMount, format }) });
+  const { labels = [], site = FIRST_SITE, choice, architecture, canMount } = facts;
+  const platform = defined({ architecture, ...(canMount === false && { canMount }) });
   const missing = new Map<string, string>();
   for (const volumes of facts.volumes ?? [])
     if (volumes.missing !== undefined) missing.set(volumes.kind, volumes.missing);

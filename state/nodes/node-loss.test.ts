@@ -1,11 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { FORMAT } from "../../model/format.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
 
 describe("after a rank on one node has crashed", () => {
-  function crashed(format = FORMAT) {
+  function crashed() {
     const cluster = new TestCluster();
-    for (const name of ["a", "b", "c"]) cluster.register(name, { format });
+    for (const name of ["a", "b", "c"]) cluster.register(name);
     const script = { interpreter: "python3", path: "train.py", arguments: "" };
     const job = cluster.submit({
       nodeCount: 2,
@@ -16,14 +15,11 @@ describe("after a rank on one node has crashed", () => {
     return { cluster, job };
   }
 
-  it.each([
-    [3, "queued"],
-    [2, "failed"],
-  ])("the loss of the other node leaves a job of format %i %s", (format, kind) => {
-    const { cluster, job } = crashed(format);
+  it("the loss of the other node leaves the job queued", () => {
+    const { cluster, job } = crashed();
     cluster.stop(job, "a");
     cluster.expire("b");
-    expect(cluster.job(job)).toMatchObject({ state: { kind }, failures: 0 });
+    expect(cluster.job(job)).toMatchObject({ state: { kind: "queued" }, failures: 0 });
   });
 
   it.each(["deadline", "shim-lost"] as const)("the job is requeued if its peer was killed (%s)", (cause) => {

@@ -1,4 +1,3 @@
-import { supports } from "../../model/format.ts";
 import type { Gpu } from "../../model/node/inventory.ts";
 import type { JobRecord, Part } from "../../model/job/job.ts";
 import type { NodeRecord } from "../../model/node/node.ts";
@@ -15,7 +14,7 @@ import {
 import { partToBlame } from "../outcome.ts";
 import { gpuFailure } from "./gpu-failure.ts";
 import { afterNodeLoss, interrupted } from "../interruption.ts";
-import { afterReturn, savesOutputs, waitMsFor, withPausedPart } from "../pause.ts";
+import { afterReturn, waitMsFor, withPausedPart } from "../pause.ts";
 import type { State } from "../state.ts";
 
 /**
@@ -63,8 +62,8 @@ function losePart(state: State, { job, current, part }: PlacedPart, at: number, 
   const attempt = withProgress(current.attempt, part, { kind: "lost", reason });
   const keepsOutcome =
     current.kind === "terminating" &&
-    !mayHaveCausedFailure(state, job, current, part) &&
-    !(supports(state, "evacuation") && current.outcome.kind === "succeed" && savesOutputs(job.spec, attempt));
+    !mayHaveCausedFailure(job, current, part) &&
+    current.outcome.kind !== "succeed";
   const next = keepsOutcome
     ? withAttempt(current, attempt)
     : terminating(current, attempt, afterNodeLoss(job, current, at, part.node, reason));
@@ -111,15 +110,14 @@ export function isNeverFenced(current: ActiveState): boolean {
 
 /** Ranks crash on the broken connection to a dead node seconds before that node is declared lost. */
 function mayHaveCausedFailure(
-  state: State,
   job: JobRecord,
   { attempt, outcome }: Extract<ActiveState, { readonly kind: "terminating" }>,
   lost: Part,
 ): boolean {
   const blamed = partToBlame(job, attempt, outcome);
-  if (blamed === undefined || !supports(state, "peerFailures")) return false;
+  if (blamed === undefined) return false;
   // A lost part keeps no exits. So the loss of the crashed part is the last chance to excuse it for a silent peer.
-  const suspects = blamed.node === lost.node && supports(state, "lostTogether") ? attempt.parts : [lost];
+  const suspects = blamed.node === lost.node ? attempt.parts : [lost];
   return suspects.some(({ progress }) => progress.kind === "started");
 }
 

@@ -1,5 +1,4 @@
 import { expect, it } from "vitest";
-import { FORMAT } from "../../model/format.ts";
 import { conditionOf } from "../../model/node/node-condition.ts";
 import { isReady } from "../../model/node/node.ts";
 import type { RdmaPort } from "../../model/node/rdma.ts";
@@ -14,9 +13,9 @@ const port = (name: string, other: Partial<RdmaPort> = {}): RdmaPort => ({
 });
 const ALL = [port("a:1"), port("b:1"), port("eth:1", { kind: "RoCE" })];
 
-function nodeWithPorts(format = FORMAT) {
+function nodeWithPorts() {
   const cluster = new TestCluster();
-  cluster.register("a", { format });
+  cluster.register("a");
   const first = cluster.node("a").facts!;
   const report = (rdma: readonly RdmaPort[], bootId = first.bootId) => {
     const facts = { ...first, bootId, inventory: { ...first.inventory, rdma } };
@@ -57,8 +56,4 @@ it("expects the lower count once an operator has cleared the node", () => {
   });
   expect(isReady(report([port("a:1")]))).toBe(true);
   expect(isReady(report([]))).toBe(false);
-});
-
-it("records nothing before format 3", () => {
-  expect(nodeWithPorts(2).report([])).not.toHaveProperty("rdmaLoss");
 });

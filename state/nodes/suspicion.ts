@@ -1,4 +1,3 @@
-import { supports } from "../../model/format.ts";
 import type { JobId, NodeId } from "../../model/ids.ts";
 import type { JobRecord } from "../../model/job/job.ts";
 import { isSuspect, SUSPICIONS_MAX, type NodeRecord, type Suspicion } from "../../model/node/node.ts";
@@ -23,7 +22,7 @@ export function learnFrom(state: State, job: JobRecord, nodes: readonly NodeId[]
   }
   for (const { outcome } of job.history) {
     if (outcome.kind !== "retry" || outcome.node === undefined || nodes.includes(outcome.node)) continue;
-    if (supports(state, "imageDigests") && blamesImage(outcome, job.image)) continue;
+    if (blamesImage(outcome, job.image)) continue;
     const node = state.nodes.get(outcome.node);
     if (node !== undefined) suspect(state, node, { job: job.id, at, reason: outcome.reason });
   }
@@ -31,7 +30,7 @@ export function learnFrom(state: State, job: JobRecord, nodes: readonly NodeId[]
 
 export function noteFailure(state: State, id: NodeId, job: JobId): void {
   const node = state.nodes.get(id);
-  if (node === undefined || !supports(state, "failingNodes") || node.failedJobs?.includes(job)) return;
+  if (node === undefined || node.failedJobs?.includes(job)) return;
   state.putNode({ ...node, failedJobs: [...(node.failedJobs ?? []), job].slice(-SUSPICIONS_MAX) });
 }
 

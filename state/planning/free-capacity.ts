@@ -95,7 +95,7 @@ export function gpusFor({ freeGpus, freeParts }: FreeCapacity, part: GpuPart | n
   return gpusWithCapacity({ freeGpus, freeParts: usable(freeParts) }, part);
 }
 
-/** As `gpusFor`, in any compute mode. A commit checks only this, because voters before format 6 know no modes. */
+/** As `gpusFor`, in any compute mode. A commit checks only this. */
 export function gpusWithCapacity(
   { freeGpus, freeParts }: Pick<FreeCapacity, "freeGpus" | "freeParts">,
   part: GpuPart | null,

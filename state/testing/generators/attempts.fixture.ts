@@ -1,4 +1,3 @@
-import { supports } from "../../../model/format.ts";
 import { jobId, nodeId } from "../../../model/ids.ts";
 import { SNAPSHOT_KINDS } from "../../../model/job/checkpoint.ts";
 import { endedAttempts, type JobRecord, type JobState, type ReportedExit } from "../../../model/job/job.ts";
@@ -76,7 +75,7 @@ export const ATTEMPT_GENERATORS = {
     make: ({ state, at, a, b, d }) => {
       const job = pickIfAny(state.files.exporting.values(), a);
       const task = job && nextExportTask(state, job, at);
-      const isPermanent = supports(state, "exportRepair") && d % 3 > 0;
+      const isPermanent = d % 3 > 0;
       return {
         job: job?.id ?? someJob(state, a),
         folder: "train",
@@ -137,8 +136,7 @@ function drawCheckpoint(draw: Draw): Fields<"noteCheckpoint"> {
   const { job, attempt } = someAttempt(draw);
   const step = { name: String(at), at, attempt, parts: [someContent(b)] };
   if (d % 5 === 0) return { job };
-  if (!supports(state, "snapshots")) return { job, step };
-  if (d % 10 === 6 && supports(state, "folderWarnings"))
+  if (d % 10 === 6)
     return {
       job,
       folderWarning: { kind: pickFrom(["unreadable", "locked"] as const, b), attempt, text: "a file" },
@@ -148,9 +146,8 @@ function drawCheckpoint(draw: Draw): Fields<"noteCheckpoint"> {
       job,
       change: { kind: pickFrom(["problem", "damaged"] as const, b), attempt, problem: "cut off" },
     };
-  const canDeclare = supports(state, "declaredSaves");
-  if (canDeclare && d % 10 === 2) return { job, change: { kind: "unread", attempt } };
-  if (canDeclare && d % 10 === 7) {
+  if (d % 10 === 2) return { job, change: { kind: "unread", attempt } };
+  if (d % 10 === 7) {
     const markedAt = state.liveJob(job)?.mark?.at ?? at;
     return { job, change: { kind: "passed", attempt, markedAt, why: "it has begun another save" } };
   }
@@ -159,7 +156,7 @@ function drawCheckpoint(draw: Draw): Fields<"noteCheckpoint"> {
     job,
     step: {
       ...step,
-      ...(canDeclare && declaration),
+      ...declaration,
       snapshot: { generation: state.version, kind: pickFrom(SNAPSHOT_KINDS, b) },
     },
   };
@@ -217,9 +214,7 @@ function drawReport({ cluster, a, b, c, d }: Draw): Fields<"reportPart"> {
     fence: c % 20 === 19 ? { ...fence, index: fence.index - 1 } : fence,
     node: part?.node ?? nodeId("dev1"),
     report,
-    ...(supports(cluster.state, "directStart") &&
-      report.kind === "prepared" &&
-      d % 2 === 1 && { thenStart: true }),
+    ...(report.kind === "prepared" && d % 2 === 1 && { thenStart: true }),
   };
 }
 

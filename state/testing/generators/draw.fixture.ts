@@ -1,5 +1,4 @@
 import type { Command } from "../../../model/command.ts";
-import type { Feature } from "../../../model/format.ts";
 import { jobId, nodeId, type JobId } from "../../../model/ids.ts";
 import type { StateView } from "../../state-view.ts";
 import type { TestCluster } from "../cluster.fixture.ts";
@@ -28,8 +27,6 @@ export type Generators = {
   readonly [Kind in Command["kind"]]: {
     /** The relative frequency; 1 if absent. */
     readonly weight?: number;
-    /** No leader proposes the command without this feature. */
-    readonly needs?: Feature;
     readonly make: (draw: Draw) => Fields<Kind>;
   };
 };

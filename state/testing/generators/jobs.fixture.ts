@@ -1,4 +1,3 @@
-import { supports } from "../../../model/format.ts";
 import { DEFAULT_POOL, poolId } from "../../../model/ids.ts";
 import { indexSet } from "../../../model/index-set.ts";
 import { requeueOf, type JobUpdate } from "../../../model/job/job-change.ts";
@@ -73,10 +72,10 @@ export const JOB_GENERATORS = {
   },
   submitSweep: {
     weight: 3,
-    make: ({ state, requestId, a }) => ({
+    make: ({ requestId, a }) => ({
       requestId,
       submittedBy: pickFrom(USERS, a),
-      sweep: { ...SWEEP, ...(supports(state, "sweepRules") && RULES) },
+      sweep: { ...SWEEP, ...RULES },
     }),
   },
   submitTrial: {
@@ -106,15 +105,14 @@ function drawTies({ state, b, d }: Draw): Partial<JobSpec> {
   const rules = DEPENDENCY_RULES.filter((rule) => rule !== "aftercorr");
   if (d % 5 === 1)
     return { after: [b, d].map((pick) => ({ rule: pickFrom(rules, pick), job: someJob(state, pick) })) };
-  if (d % 20 === 4 && supports(state, "taskDependencies"))
+  if (d % 20 === 4)
     return {
       after: [b, d].map((pick) => ({ rule: "aftercorr", job: someJob(state, pick, state.arrays()) })),
     };
-  if (d % 20 === 5 && supports(state, "singletons")) return { singleton: true };
+  if (d % 20 === 5) return { singleton: true };
   const job = someJob(state, b);
-  if (d % 20 === 2 && supports(state, "pipelines"))
-    return { after: [{ rule: "afterok", job }], inputsFrom: [job] };
-  if (d % 20 === 3 && supports(state, "resume")) return { resumes: { job, first: job } };
+  if (d % 20 === 2) return { after: [{ rule: "afterok", job }], inputsFrom: [job] };
+  if (d % 20 === 3) return { resumes: { job, first: job } };
   return {};
 }
 

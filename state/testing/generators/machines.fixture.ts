@@ -1,4 +1,3 @@
-import { supports } from "../../../model/format.ts";
 import { nodeId, type NodeId } from "../../../model/ids.ts";
 import { testPlan } from "../machines.fixture.ts";
 import { pickFrom, pickIfAny, type Draw, type Generators } from "./draw.fixture.ts";
@@ -23,10 +22,9 @@ export const MACHINE_GENERATORS = {
   noteMachine: {
     weight: 2,
     make: (draw) => {
-      const later = supports(draw.state, "probation") ? (["proven", "failed", "evacuating"] as const) : [];
       return {
         machine: someMachine(draw),
-        is: pickFrom(["made", "joined", "needed", "idle", ...later] as const, draw.b),
+        is: pickFrom(["made", "joined", "needed", "idle", "proven", "failed", "evacuating"] as const, draw.b),
       };
     },
   },

@@ -1,4 +1,3 @@
-import { supports } from "../../../model/format.ts";
 import { DEFAULT_POOL } from "../../../model/ids.ts";
 import { USER_ROLES } from "../../../model/users/user.ts";
 import { NODES, pickFrom, someContent, USERS, type Generators } from "./draw.fixture.ts";
@@ -15,13 +14,13 @@ export const MESH_GENERATORS = {
     make: () => ({ meshId: "other", authority, founder: pickFrom(NODES, 0) }),
   },
   configureMesh: {
-    make: ({ state, requestId, a, b, c }) => ({
+    make: ({ requestId, a, b, c }) => ({
       requestId,
       voterReplaceAfterMs: null,
       votersMax: pickFrom([null, 3, 5] as const, a),
-      ...(supports(state, "userIsolation") && { userIsolation: a % 2 === 0 }),
-      ...(supports(state, "pause") && { nodeTimeoutMs: b % 2 === 0 ? null : b * 100 }),
-      ...(supports(state, "ownJobsOnly") && { ownJobsOnly: c % 2 === 0 }),
+      userIsolation: a % 2 === 0,
+      nodeTimeoutMs: b % 2 === 0 ? null : b * 100,
+      ownJobsOnly: c % 2 === 0,
     }),
   },
   recoverMesh: { make: ({ a }) => ({ survivor: pickFrom(NODES, 0), leftBehind: [2 + (a % 4)] }) },

@@ -1,4 +1,3 @@
-import { supports } from "../../../model/format.ts";
 import { DEFAULT_POOL, poolId } from "../../../model/ids.ts";
 import { withAlternatives } from "../../../model/job/alternatives.ts";
 import { gpuPartOf } from "../../../model/job/gpu-part.ts";
@@ -29,8 +28,8 @@ const TOOLKITS: readonly Toolkit[] = [
 
 export const BUCKET = { path: "/export", kind: "s3", source: "models", password: { sealed: "old" } } as const;
 
-/** A job with files and secrets, and with properties of the mesh's format. */
-export function drawSpec({ state, a, b, c, d }: Draw): JobSpec {
+/** A job with files and secrets. */
+export function drawSpec({ a, b, c, d }: Draw): JobSpec {
   const checkpoint = { path: "out", savedBy: "everyNode", automatic: true } as const;
   const plain = plainSpecOf(a, b, c);
   const onSpot = withAlternatives({ ...plain, spot: "only", prefersSpot: true }, [
@@ -40,13 +39,12 @@ export function drawSpec({ state, a, b, c, d }: Draw): JobSpec {
     ...(c % 17 === 16 ? onSpot : specOf(a, b, c)),
     ...(d % 3 === 0 && { secrets: [{ name: "TOKEN", sealed: "old" }] }),
     ...(d % 7 < 3 && { code: someContent(a), outputs: { keep: 2 } }),
-    ...(supports(state, "resume") && (a + d) % 2 === 0 && { checkpoint }),
-    ...(supports(state, "declaredSaves") && (c + d) % 4 === 0 && { savesOnNotice: true }),
-    ...(supports(state, "noRequeue") && d % 11 === 10 && { requeue: false }),
-    ...(supports(state, "timeLimitRequeue") && b % 8 === 0 && { onTimeLimit: "requeue" }),
-    ...(supports(state, "hangs") && c % 3 === 0 && { onHang: pickFrom(["restart", "fail"] as const, d) }),
-    ...(supports(state, "buckets") &&
-      (b + d) % 2 === 0 && { export: { bucket: BUCKET, everySeconds: 0, merge: false } }),
+    ...((a + d) % 2 === 0 && { checkpoint }),
+    ...((c + d) % 4 === 0 && { savesOnNotice: true }),
+    ...(d % 11 === 10 && { requeue: false }),
+    ...(b % 8 === 0 && { onTimeLimit: "requeue" }),
+    ...(c % 3 === 0 && { onHang: pickFrom(["restart", "fail"] as const, d) }),
+    ...((b + d) % 2 === 0 && { export: { bucket: BUCKET, everySeconds: 0, merge: false } }),
   };
 }
 

@@ -9,11 +9,9 @@ import type {
 import type { MachineMaker } from "../../../daemon/leader/machines.ts";
 import { hashSecret } from "../../../daemon/security/join-token.ts";
 import { JOIN_MS_MAX } from "../../../model/pool/machine.ts";
-import { FORMAT } from "../../../model/format.ts";
 import type { ProviderOptions } from "../../../model/pool/choice.ts";
 import { nodeId } from "../../../model/ids.ts";
 import { NOTICE_FAULTS } from "../../../model/node/notice.ts";
-import { formatOf } from "../../../state/format.ts";
 import { testPlan } from "../../../state/testing/machines.fixture.ts";
 import type { Process } from "../process.ts";
 import type { Random } from "../random.ts";
@@ -199,10 +197,7 @@ export class Cloud {
 
   /** The mesh refuses this until its nodes have registered. */
   #createPool(turn: number): void {
-    const { clock, consensus } = this.#mesh;
-    // Older formats have no probation and no choices.
-    if ((this.#defect ?? this.plan.choices) && formatOf(consensus.view) < FORMAT)
-      return void clock.after(500, () => this.#createPool(turn));
+    const { clock } = this.#mesh;
     const { plan } = this;
     this.#users.ask(
       (at) => ({ kind: "createPool", at, requestId: `pool-${turn}`, plan }),

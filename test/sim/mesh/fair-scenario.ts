@@ -87,9 +87,7 @@ export function drawFairScenario(seed: number): Scenario {
   if (plot === null) {
     const waitedMs = random.pick([50_000, HOUR_MS, HOUR_MS]);
     const jobs = usual.jobs.map((job) => ({ ...drawSharing(random, job), waitedMs }));
-    // Older daemons do not know the switch.
-    const faults = usual.faults.filter(({ kind }) => kind !== "upgrade");
-    return { ...usual, jobs, faults, minRunSeconds: random.pick([0, 5]) };
+    return { ...usual, jobs, minRunSeconds: random.pick([0, 5]) };
   }
   const common = { ...PLAIN_JOB, atMs: BEGIN_MS, runsMs: 30_000, waitedMs: HOUR_MS };
   const jobs = plot(random).map((job) => ({ ...common, savesForMs: random.pick([0, 1_000, 3_000]), ...job }));

@@ -3,7 +3,6 @@ import { Plots } from "./plots.ts";
 import type { Plot } from "./plots.ts";
 import type { Fault } from "./scenario.ts";
 import type { World } from "./simulation.ts";
-import { nodeId } from "../../../model/ids.ts";
 
 type Ambush = Extract<Fault, { readonly kind: "ambush" }>;
 type FaultOfOne = Exclude<Fault, Plot | { readonly kind: "split" | "hand over" | "ambush" }>;
@@ -87,12 +86,6 @@ export class Faults {
       case "kill":
         verdict.mark("daemon killed");
         return node.kill(fault.ms);
-      case "upgrade":
-        // Real voters have registered before they vote, so the mesh knows their format.
-        if (!nodes.every(({ name }) => this.#leader()?.store?.view().nodes.get(nodeId(name))?.facts))
-          return void clock.after(1_000, () => this.#strikeAt(node, fault));
-        verdict.mark("daemon upgraded");
-        return node.upgrade(fault.ms);
       case "power":
         verdict.mark("machine rebooted");
         node.loseSupply(fault.ms);

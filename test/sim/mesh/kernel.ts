@@ -82,11 +82,8 @@ export class Kernel {
     for (const rank of [...this.#ranks, ...this.#dead]) this.#options.truth.released(rank);
   }
 
-  /**
-   * The executor as a daemon's process uses it. Orders are carried out even if the process ends meanwhile. The shims
-   * of a daemon from before format 4 kill at the deadline.
-   */
-  executorFor(process: Process, canPause: boolean): Executor {
+  /** The executor as a daemon's process uses it. Orders are carried out even if the process ends meanwhile. */
+  executorFor(process: Process): Executor {
     const executor = this.#executor;
     const order = <T>(work: () => Promise<T>): Promise<T> => this.#order(process, work);
     return {
@@ -96,8 +93,7 @@ export class Kernel {
       pids: () => [],
       limitsReached: () => [],
       freeze: async () => undefined,
-      start: (part, command) =>
-        order(() => this.#start(part, canPause ? command : { ...command, pauseMsMax: 0 })),
+      start: (part, command) => order(() => this.#start(part, command)),
       wait: (part, name, signal) => order(() => executor.wait(part, name, signal)),
       cpuMs: (part, name) => order(() => executor.cpuMs(part, name)),
       stop: (part, name, graceMs) => order(() => executor.stop(part, name, graceMs)),

@@ -32,7 +32,6 @@ import type { MeshNetwork } from "./network.ts";
 import type { Saves } from "./saves.ts";
 import type { JobStorage } from "../../../daemon/agent/part/job-storage.ts";
 import { fullStorage } from "../../../daemon/agent/testing/job-storage.fixture.ts";
-import { FORMAT } from "../../../model/format.ts";
 
 export interface MeshNodeOptions extends Pick<
   KernelOptions,
@@ -182,12 +181,6 @@ export class MeshNode {
     this.process.resume();
   }
 
-  /** Restarts the daemon with this version. */
-  upgrade(downMs: number): void {
-    this.#hardware = { ...this.#hardware, format: FORMAT };
-    this.kill(downMs);
-  }
-
   /** Kills the daemon. The processes that it started continue. */
   kill(downMs: number): void {
     if (this.#process === null) return;
@@ -239,7 +232,7 @@ export class MeshNode {
       self: this.name,
       lease: new Lease(),
       dataDir: folder.path,
-      executor: kernel.executorFor(process, (facts.format ?? 0) >= 4),
+      executor: kernel.executorFor(process),
       peers,
       directory,
       witnessGeneration: () => witnessesKept,

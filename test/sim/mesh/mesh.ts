@@ -27,7 +27,6 @@ export const simulator = simulatorOf({
     "cut off from the leader only",
     "daemon killed",
     "daemon stopped",
-    "daemon upgraded",
     "leader change",
     "machine rebooted",
     "messages held up",

@@ -59,8 +59,6 @@ export type Fault = { readonly atMs: number } & (
       readonly deadlineMs: number | null;
       readonly ms: number;
     }
-  /** A node that has such a fault begins with a daemon of format 3. */
-  | { readonly kind: "upgrade"; readonly target: Target; readonly ms: number }
   | { readonly kind: "reset"; readonly target: Target }
   | { readonly kind: "wall jump"; readonly target: Target; readonly byMs: number }
   | { readonly kind: "hand over" }
@@ -150,7 +148,7 @@ export interface Scenario {
   readonly clockDrift: number;
   readonly kernel: KernelRates;
   readonly disk: FileDiskRates;
-  /** Whether members forward each other's calls to the leader. Those of an earlier version cannot. */
+  /** Whether members forward each other's calls to the leader. */
   readonly relays: boolean;
   /** The probability that a user does not get the answer. */
   readonly answerLoss: number;
@@ -247,17 +245,9 @@ export function scenarioOf(seed: number): Scenario {
     relays: random.chance(isPlot ? 0.3 : 0.8),
     answerLoss: random.pick([0, 0.2]),
     chaosMs,
-    faults: [...faults, ...upgradesOf(random.fork("upgrades"), nodes, chaosMs)],
+    faults,
     jobs: jobs.toSorted((a, b) => a.atMs - b.atMs),
   };
-}
-
-/** One mesh in four is upgraded during the run. */
-function upgradesOf(random: Random, nodes: number, chaosMs: number): readonly Fault[] {
-  return Array.from({ length: random.chance(0.25) ? nodes : 0 }, (_, at) => {
-    const atMs = Math.round(random.between(QUIET_MS, chaosMs / 2));
-    return { atMs, kind: "upgrade", target: at + 1, ms: random.pick([500, 3_000, 10_000]) };
-  });
 }
 
 function relationsOf(random: Random): Pick<PlannedJob, "array" | "isFollower" | "gpuThousandths"> {
@@ -342,7 +332,6 @@ function faultOf(random: Random, kind: FaultKind, atMs: number, ms: number, node
     case "power":
       return { atMs, kind, target, isConfirmed: random.chance(0.5), ms: Math.max(REBOOT_MS_MIN, ms) };
     case "kill":
-    case "upgrade":
     case "pause":
       return { atMs, kind, target, ms };
     case "isolate":

@@ -1,6 +1,5 @@
 import "./simulated-node.ts";
 import type { Command } from "../../../model/command.ts";
-import { FORMAT } from "../../../model/format.ts";
 import { nodeId } from "../../../model/ids.ts";
 import type { TestMachine } from "../../../state/testing/cluster.fixture.ts";
 import type { Member } from "../../../daemon/mesh/members/directory.ts";
@@ -123,7 +122,7 @@ export async function simulate(
       saves: () => saves,
       rates: scenario.kernel,
       disk: scenario.disk,
-      hardware: { gpus: scenario.gpus, slots: 16, format: FORMAT, ...more },
+      hardware: { gpus: scenario.gpus, slots: 16, ...more },
       makerFor: (process) => cloud.makerFor(process),
       callsPeers: scenario.cloud !== undefined || isFair,
       onLeftBehind: (reason) => {
@@ -133,10 +132,7 @@ export async function simulate(
       log,
     });
   };
-  const nodes = members.map(({ name, number }) => {
-    const isOld = scenario.faults.some((fault) => fault.kind === "upgrade" && fault.target === number);
-    return boot(name, members, isOld ? { format: 3 } : {});
-  });
+  const nodes = members.map(({ name }) => boot(name, members, {}));
   const parts = { scenario, clock, random, verdict, truth, network, consensus, nodes, log };
   const users: Users = new Users(parts);
   const work: Work = new Work(parts, {

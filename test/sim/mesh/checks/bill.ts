@@ -2,7 +2,6 @@ import { isOpen } from "../../../../scheduler/autoscale/demand.ts";
 import { explainStays } from "../../../../scheduler/autoscale/stays.ts";
 import type { Command } from "../../../../model/command.ts";
 import { given } from "../../../../model/defined.ts";
-import { supports } from "../../../../model/format.ts";
 import { nodeId, type NodeId } from "../../../../model/ids.ts";
 import { planFor } from "../../../../model/pool/choice.ts";
 import type { AskMachine } from "../../../../model/pool/cloud-command.ts";
@@ -24,8 +23,6 @@ export class Bill {
   readonly #rates: CloudRates;
   /** The machines that the mesh knows to exist. One whose order failed is deleted, but need not be shown. */
   readonly #confirmed = new WeakSet<Vm>();
-  /** Those that were ordered before the mesh had the format for the guarantee. */
-  readonly #early = new Set<NodeId>();
   /** Since when each condition of `#lasts` holds. */
   readonly #since = new Map<string, number>();
   readonly #actMs: number;
@@ -44,8 +41,6 @@ export class Bill {
   }
 
   committed({ kind }: Command): void {
-    const { view } = this.#world.consensus;
-    if (!supports(view, "choiceFaults")) for (const name of view.cloud.machines.keys()) this.#early.add(name);
     this.#check(kind === "submitJob" || kind === "changeJob" || kind === "changePool");
   }
 
@@ -90,7 +85,7 @@ export class Bill {
     const findStay = () => explainStays(view, now).get(name);
     const state = view.cloud.machines.get(name)?.state.kind;
     if (state === "made" || state === "joined") this.#confirmed.add(vm);
-    if (!this.#confirmed.has(vm) || this.#early.has(name)) return;
+    if (!this.#confirmed.has(vm)) return;
     if (state === undefined) verdict.fail("no paid machine is forgotten", name);
 
     const couldGo = isIdle && !hasNewDemand && !cloud.excuses(vm);

@@ -1,5 +1,5 @@
+/** The rights of work that names its submitter, but has no credential. They follow from the mesh's users and tokens. */
 import type { JobSpec } from "../job/job.ts";
-// Commands before format 6 carry only a name, from which `apply` derives its rights. These rules never change.
 import type { Account } from "./account.ts";
 import { confine, type Confinement } from "./confinement.ts";
 import { isConfined, type KnownUsers } from "./principal.ts";
