@@ -23,6 +23,7 @@ import type {
 } from "../model/job/job.ts";
 import { beginIdleTime } from "./cloud/idle-cost.ts";
 import { charge, spentInAttempt } from "./fair-share.ts";
+import { formatOf } from "./format.ts";
 import { goodputUntil } from "./goodput.ts";
 import { endOfBackoff, outageOf } from "./interruption.ts";
 import { partToBlame, stalledAtTimeLimit, vainLaunch } from "./outcome.ts";
@@ -107,6 +108,7 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
     placedAt: next.attempt.placedAt,
     startedAt: next.startedAt,
     endedAt: at,
+    format: formatOf(state),
     nodes,
     ...choiceOf(job.spec),
     ...(next.attempt.survey === undefined ? {} : { survey: next.attempt.survey }),

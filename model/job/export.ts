@@ -1,6 +1,5 @@
 import { z } from "zod";
 import type { JobId } from "../ids.ts";
-import { findBlame } from "./blame.ts";
 import { volume, type Volume } from "./volume.ts";
 import { endedAttempts, isTerminal, type JobSpec, type JobSummary } from "./job.ts";
 import { SAVE_KINDS } from "./saves.ts";
@@ -164,7 +163,7 @@ function findExportPhase(exports: Exports, job: JobSummary): ExportPhase {
   const attempt = findFinalAttempt(job);
   if (attempt === undefined) return "none";
   const { results, failures, revision } = exports.get(job.id) ?? {};
-  const wasDenied = job.state.kind === "failed" && findBlame(job.state) === "export";
+  const wasDenied = job.state.kind === "failed" && job.state.blame === "export";
   if (wasDenied && revision === undefined) return "denied";
   if (results?.attempt === attempt) return failures === undefined ? "done" : "stopped";
   const haveResultsFailed = failures?.some(({ task }) => task.kind === "results" && task.attempt === attempt);

@@ -343,6 +343,8 @@ export interface PastAttempt {
   readonly placedAt: number;
   readonly startedAt: number | null;
   readonly endedAt: number;
+  /** The format in force at its end; absent if unknown. */
+  readonly format?: number;
   readonly nodes: readonly NodeId[];
   /** As in the spec of that attempt. */
   readonly alternative?: number;

@@ -64,7 +64,7 @@ it("the tasks of an array get the image of the first", () => {
 it("a node is not suspected because it lacks a job's image", () => {
   const job = cluster.submit({ container });
   cluster.place(job, "n0");
-  cluster.refuse(job, "n0", "image train was not found in its registry");
+  cluster.refuse(job, "n0", "image train was not found in its registry", "absentImage");
   cluster.run(job, "n1");
   cluster.exit(job, "n1");
   cluster.stop(job);

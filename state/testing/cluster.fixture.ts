@@ -1,5 +1,6 @@
 import { choiceOf } from "../../model/job/alternatives.ts";
 import type { ApplyResult, Command, PlaceGang, PlannedPart } from "../../model/command.ts";
+import type { ImageBlame } from "../../model/job/blame.ts";
 import type { PartReport } from "../../model/job/part-report.ts";
 import { FORMAT } from "../../model/format.ts";
 import { gpuPartOf } from "../../model/job/gpu-part.ts";
@@ -192,8 +193,8 @@ export class TestCluster {
     for (const node of this.#nodesOf(job, names)) this.must(this.report(job, node, { kind: "prepared" }));
   }
 
-  refuse(job: JobId, name: string, reason: string): void {
-    this.must(this.report(job, name, { kind: "refused", reason }));
+  refuse(job: JobId, name: string, reason: string, blame?: ImageBlame): void {
+    this.must(this.report(job, name, { kind: "refused", reason, ...(blame && { blame }) }));
   }
 
   start(job: JobId): void {

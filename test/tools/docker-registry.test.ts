@@ -6,7 +6,6 @@ import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { describeJob } from "../../cli/commands/job/describe-job.ts";
 import { PrivateEngine } from "../../daemon/executor/testing/engine.fixture.ts";
-import { blamesImage } from "../../model/job/blame.ts";
 import { TestMesh } from "../harness/test-mesh.ts";
 import { REGISTRY } from "../machine.ts";
 import { getNewerDockerd } from "./cdi-engine.ts";
@@ -111,5 +110,4 @@ it.each([
 ])("the image %s is the job's mistake", async (name, cause) => {
   const { reason } = await run(`${host}/${name}`);
   expect(reason).toContain(`image ${host}/${name} ${cause}`);
-  expect(blamesImage({ reason })).toBe(true);
 });

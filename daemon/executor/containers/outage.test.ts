@@ -50,9 +50,10 @@ it.each([
   ["failed to register layer: no space left on device", "cannot be stored on this node", false],
   ["connect: connection refused", "cannot be pulled: connect", false],
 ])("%s has its own cause and subject", (answer, cause, isOfJob) => {
-  const { message } = pullError("a", "with this node's", answer, null);
-  expect(message).toContain(`image a ${cause}`);
-  expect(blamesImage({ reason: message })).toBe(isOfJob);
+  const error = pullError("a", "with this node's", answer, null);
+  const blame = error instanceof ImageError && { blame: error.blame };
+  expect(error.message).toContain(`image a ${cause}`);
+  expect(blamesImage({ reason: error.message, ...blame })).toBe(isOfJob);
 });
 
 it.each([
@@ -64,14 +65,4 @@ it.each([
 ])("a node may use its own %s (%s) after %s: %s", (name, id, answer, may) => {
   const error = pullError(name, "without", answer, null);
   expect(isInNoRegistry({ name, id, digest: "sha256:1", createdAt: 0 }, error)).toBe(may);
-});
-
-it.each(final)("%s %s has the blame that older records have by their message", (status, answer) => {
-  const pulled = { name: "r.test/a", id: "id", digest: "sha256:1", createdAt: 0 };
-  for (const whose of ["without", "with this node's", "with the job's"] as const)
-    for (const pinned of [undefined, pulled]) {
-      const error = pullError("a", whose, answer, status);
-      const typed = { reason: "", ...(error instanceof ImageError && { blame: error.blame }) };
-      expect(blamesImage(typed, pinned)).toBe(blamesImage({ reason: error.message }, pinned));
-    }
 });

@@ -92,17 +92,17 @@ it("names work without a checkpoint, absent backups and the cost of losses", () 
   );
 });
 
-it.each([
-  ["image a:lastest was not found in its registry", false],
-  ["the image's entry point did not run its arguments", false],
+it.each<[string, boolean, "image"?]>([
+  ["image a:lastest was not found in its registry", false, "image"],
+  ["the image's entry point did not run its arguments", false, "image"],
   ["python9: not found, PATH is /bin", false],
   ["volumes.d uses $b, which is not set", false],
   ["mpirun: not found, PATH is /bin", true],
   ["image a cannot be stored on this node", true],
-])("counts %s against the node: %s", (reason, counts) => {
+])("counts %s against the node: %s", (reason, counts, blame?) => {
   const { cluster, findings } = makeMesh({ a: {} });
   const job = cluster.submit();
   cluster.place(job, "a");
-  cluster.refuse(job, "a", reason);
+  cluster.refuse(job, "a", reason, blame);
   expect(findings().includes("failed start")).toBe(counts);
 });
