@@ -10,7 +10,7 @@ it.each([
   ["no line end", Buffer.from(PASSPHRASE)],
   ["a byte order mark, CRLF and blank lines", Buffer.from(`\uFEFF${PASSPHRASE} \r\n\r\n`)],
   ["UTF-16", Buffer.from(`\uFEFF${PASSPHRASE}\r\n`, "utf16le")],
-  ["big-endian UTF-16 without a mark", Buffer.from(PASSPHRASE, "utf16le").swap16()],
+  ["big-endian UTF-16", Buffer.from(`\uFEFF${PASSPHRASE}`, "utf16le").swap16()],
 ])("a passphrase saved with %s is the same", async (_, bytes) => {
   expect(await read(bytes)).toBe(PASSPHRASE);
 });
@@ -20,6 +20,7 @@ it.each([
   ["too short", Buffer.from("short")],
   ["several lines", Buffer.from(`# note\n${PASSPHRASE}`)],
   ["save it as UTF-8", Buffer.from(PASSPHRASE, "latin1")],
+  ["UTF-16 without a byte order mark", Buffer.from(PASSPHRASE, "utf16le")],
   ["more than 4096 bytes", Buffer.alloc(5_000, "a")],
 ])("a refusal names its cause: %s", async (cause, bytes) => {
   await expect(read(bytes)).rejects.toThrow(cause);

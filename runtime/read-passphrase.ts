@@ -59,9 +59,10 @@ async function readSaved(file = "-", { stdin }: Streams): Promise<string> {
       bytes = Buffer.concat([bytes, Buffer.from(chunk)]);
       if (bytes.length > BYTES_MAX) throw new Error(`it has more than ${BYTES_MAX} bytes`);
     }
-    const text = new TextDecoder(detectEncoding(bytes)).decode(bytes).trim();
-    if (text.includes("\uFFFD") || text.includes("\0"))
-      throw new Error("it is not text in UTF-8 or UTF-16; save it as UTF-8");
+    const { textOfBytes } = await import("./text-of-bytes.ts");
+    const read = textOfBytes(bytes);
+    if (read.kind === "unreadable") throw new Error(`it ${read.reason}`);
+    const text = read.text.trim();
     if (/[\r\n]/.test(text)) throw new Error("it has several lines; leave only the passphrase");
     return text;
   } catch (cause) {
@@ -70,9 +71,4 @@ async function readSaved(file = "-", { stdin }: Streams): Promise<string> {
       { cause },
     );
   }
-}
-
-function detectEncoding([first, second]: Uint8Array): string {
-  if (first === 0xff || second === 0) return "utf-16le";
-  return first === 0xfe || first === 0 ? "utf-16be" : "utf-8";
 }

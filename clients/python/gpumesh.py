@@ -695,7 +695,7 @@ def _begins_with(pieces, file):
 
 def _read_text(file):
     data = file.read_bytes()
-    return data.decode("utf-16" if data[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig")
+    return data.decode(json.detect_encoding(data))
 
 
 def _refusal(answer):

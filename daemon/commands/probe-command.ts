@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { errorMessage } from "../../runtime/errors.ts";
+import { decodeText } from "../../runtime/text-of-bytes.ts";
 import type { Answers } from "../hardware/gpu-model.ts";
 import type { CommandEnd } from "../../runtime/run-command.ts";
 
@@ -55,18 +56,10 @@ function answersIn({ nvidiaSmiXml, list, topo, exitCode }: ProbeOptions): Answer
 
 function textOf(path: string): string {
   try {
-    return decoded(readFileSync(path));
+    return decodeText(readFileSync(path));
   } catch (error) {
     throw new InvalidArgumentError(`It cannot be read: ${errorMessage(error)}`);
   }
-}
-
-/** PowerShell on Windows writes UTF-16 into files. A byte order mark shows that. */
-function decoded(bytes: Buffer): string {
-  const [first, second] = bytes;
-  if (first === 0xff && second === 0xfe) return new TextDecoder("utf-16le").decode(bytes);
-  if (first === 0xfe && second === 0xff) return new TextDecoder("utf-16be").decode(bytes);
-  return bytes.toString("utf8");
 }
 
 function exitCodeOf(text: string): number {

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { Command, InvalidArgumentError } from "commander";
 import { errorMessage } from "../../runtime/errors.ts";
-import { textOfBytes } from "../../jobfile/text/text-of-bytes.ts";
+import { textOfBytes } from "../../runtime/text-of-bytes.ts";
 import { readCurves, replayCurves } from "./replay-curves.ts";
 
 const command = new Command("npm run conformance:asha --")

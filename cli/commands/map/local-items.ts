@@ -1,7 +1,7 @@
 import { createReadStream, opendirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { errorMessage } from "../../../runtime/errors.ts";
-import { textOfBytes } from "../../../jobfile/text/text-of-bytes.ts";
+import { textOfBytes } from "../../../runtime/text-of-bytes.ts";
 import { ITEMS_MAX } from "../../../model/job/items.ts";
 import { callerPath, type Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
@@ -30,7 +30,7 @@ export async function readLines(cli: Cli, path: string): Promise<readonly string
   const read = textOfBytes(Buffer.concat(pieces));
   if (read.kind === "unreadable") throw refusal(read.reason);
   const lines: string[] = [];
-  for (const [line] of read.text.replace(/^\uFEFF/, "").matchAll(/[^\r\n]+/g)) {
+  for (const [line] of read.text.matchAll(/[^\r\n]+/g)) {
     if (Buffer.byteLength(line) > ITEM_BYTES_MAX)
       throw refusal(
         `has a line of more than ${ITEM_BYTES_MAX} bytes, the limit of an argument (${line.slice(0, 20)}...): put such items into files, and use --over`,

@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { buffer } from "node:stream/consumers";
 import { errorMessage } from "../../../runtime/errors.ts";
-import { textOfBytes } from "../../../jobfile/text/text-of-bytes.ts";
+import { textOfBytes } from "../../../runtime/text-of-bytes.ts";
 import { describeFault, TraceFault } from "../../../scheduler/simulate/traces/trace-fault.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 

@@ -7,7 +7,7 @@ import { CliError, EXIT } from "../../exit-code.ts";
 import { JOB_FILE_BYTES_MAX } from "../../../jobfile/limits.ts";
 import { ACCOUNT_PLACEHOLDER } from "../../../jobfile/batch-ai/placeholders.ts";
 import { oddLetter } from "../../../jobfile/text/odd-character.ts";
-import { textOfBytes } from "../../../jobfile/text/text-of-bytes.ts";
+import { textOfBytes } from "../../../runtime/text-of-bytes.ts";
 import { splitLocalFolder, type FileWithFolder } from "./local-folder.ts";
 
 export interface FileOption {

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { textOfBytes } from "../../../jobfile/text/text-of-bytes.ts";
+import { textOfBytes } from "../../../runtime/text-of-bytes.ts";
 import { describeFault } from "../../../model/fault.ts";
 import { validate } from "./validate.ts";
 
@@ -53,7 +53,6 @@ const savedOtherwise: readonly (readonly [string, Change])[] = [
   ["mixed ends of lines", (text) => text.replace("\n", "\r\n")],
   ["a byte order mark", (text) => `\uFEFF${text}`],
   ["UTF-16", (text) => utf16(`\uFEFF${text}`)],
-  ["UTF-16 without its mark", utf16],
   ["UTF-16 of the other byte order", (text) => utf16(`\uFEFF${text}`).swap16()],
   ["no end of the last line", (text) => text.trimEnd()],
   ["spaces after its lines", lines("  \n")],

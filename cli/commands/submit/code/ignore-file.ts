@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from "node:fs";
 import ignore, { type Ignore } from "ignore";
-import { textOfBytes } from "../../../../jobfile/text/text-of-bytes.ts";
+import { textOfBytes } from "../../../../runtime/text-of-bytes.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
 
 /** No file has this name, so only a pattern for all names matches it. */
@@ -84,11 +84,7 @@ export class IgnoreFile {
 }
 
 function readLines(path: string): readonly string[] {
-  const bytes = readFileSync(path);
-  // Comments may be in any code page. Only UTF-16 has NUL bytes.
-  const read = textOfBytes(
-    bytes.includes(0) ? bytes : Buffer.from(bytes.toString("latin1").replaceAll(/^#.*/gm, "#"), "latin1"),
-  );
+  const read = textOfBytes(readFileSync(path), /^#.*/gm);
   if (read.kind === "unreadable") throw new CliError(`${path} ${read.reason}`, EXIT.failed);
   const text = read.text.replaceAll("\uFEFF", "");
   // Between line feeds, a carriage return can be part of a name: macOS has "Icon\r".

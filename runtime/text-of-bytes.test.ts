@@ -6,11 +6,10 @@ const utf16 = (marked: string): Buffer => Buffer.from(marked, "utf16le");
 
 it.each([
   ["UTF-8", Buffer.from(text), text],
-  ["UTF-8 with its mark", Buffer.from(`\uFEFF${text}`), `\uFEFF${text}`],
-  ["UTF-16 with its mark", utf16(`\uFEFF${text}`), `\uFEFF${text}`],
-  ["UTF-16 without it", utf16(text), text],
-  ["UTF-16 of the other byte order", utf16(`\uFEFF${text}`).swap16(), `\uFEFF${text}`],
-  ["the same without its mark", utf16(text).swap16(), text],
+  ["UTF-8 with its mark", Buffer.from(`\uFEFF${text}`), text],
+  ["UTF-16 with its mark", utf16(`\uFEFF${text}`), text],
+  ["UTF-16 of the other byte order", utf16(`\uFEFF${text}`).swap16(), text],
+  ["a replacement character that the file has", Buffer.from("a\uFFFD"), "a\uFFFD"],
   ["nothing", Buffer.of(), ""],
 ])("reads %s", (_, bytes, expected) => {
   expect(textOfBytes(bytes)).toEqual({ kind: "text", text: expected });
@@ -32,7 +31,9 @@ it.each([
   [Buffer.from("\x7fELF\x02\x01\x01\0\0", "latin1"), "is a binary file"],
   [Buffer.from("PK\x03\x04\x14\0\x08\0", "latin1"), "is a binary file"],
   [Buffer.from("\xFF\xFE\0\0a\0\0\0", "latin1"), "is a binary file"],
-  [utf16("\uFEFFa\uD800b"), "is a binary file"],
+  [utf16("\uFEFFa\uD800b"), "is not UTF-8: line 1"],
+  [utf16(text), "UTF-16 without a byte order mark"],
+  [utf16(text).swap16(), "UTF-16 without a byte order mark"],
 ])("refuses bytes that are no text, and names the cause: %#", (bytes, reason) => {
   expect(textOfBytes(bytes)).toEqual({
     kind: "unreadable",
