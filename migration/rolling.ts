@@ -36,7 +36,7 @@ done`;
 
 /** The jobs whose attempts are too old, in the output of LEDGER_SCRIPT. */
 export function listOldJobs(output: string): readonly number[] {
-  return [...output.matchAll(/^(\d+)\.\d+\.json (?:"format":(\d+))?$/gm)]
+  return [...output.matchAll(/^(\d+)\.\d+\.json ?(?:"format":(\d+))?$/gm)]
     .filter(([, , format = "0"]) => isTooOldToRoll({ format: Number(format) }))
     .map(([, job]) => Number(job));
 }
