@@ -1,7 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import type { PrefetchStatus } from "../orders/prefetch-status.ts";
 import type { ApplyResult, RefusalCode } from "../../model/command.ts";
-import { supports, type Feature } from "../../model/format.ts";
 import type { JobId, NodeId } from "../../model/ids.ts";
 import type { JobRecord } from "../../model/job/job.ts";
 import type { TestResume } from "../../model/job/resume-test.ts";
@@ -94,15 +93,6 @@ export function authorityKeyOf(store: Store): string {
   const key = store.view().mesh?.authority.privateKeyPem;
   if (key !== undefined) return key;
   throw new CallError(status.UNAVAILABLE, "the mesh is still being created; try again shortly");
-}
-
-/** Throws a CallError while some nodes are too old for the feature: they would miss it. */
-export function needSupport(context: Pick<ApiContext, "store">, feature: Feature, what: string): void {
-  if (supports(storeOf(context).view(), feature)) return;
-  throw new CallError(
-    status.FAILED_PRECONDITION,
-    `some nodes run an older gpumesh, which cannot ${what}: upgrade them first`,
-  );
 }
 
 /** The store after a confirmed raft round: its view shows everything that was acknowledged before the call. */

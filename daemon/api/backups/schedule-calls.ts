@@ -3,14 +3,7 @@ import type { BackupSchedule } from "../../../proto/gen/gpumesh/v1/BackupSchedul
 import type { SetBackupScheduleReply } from "../../../proto/gen/gpumesh/v1/SetBackupScheduleReply.ts";
 import type { SetBackupScheduleRequest__Output } from "../../../proto/gen/gpumesh/v1/SetBackupScheduleRequest.ts";
 import type { SetBackupSchedule } from "../../../model/backup.ts";
-import {
-  checkRequestId,
-  freshStore,
-  needSupport,
-  resultOf,
-  storeOf,
-  type ApiContext,
-} from "../api-context.ts";
+import { checkRequestId, freshStore, resultOf, storeOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { parseBackupKey } from "./take-backup.ts";
 
@@ -24,7 +17,6 @@ export async function setBackupSchedule(
   const { requestId } = request;
   checkRequestId(requestId);
   const schedule = parseSchedule(request);
-  needSupport(context, "backups", "take backups");
   await resultOf(
     storeOf(context).propose({ kind: "setBackupSchedule", at: context.now(), requestId, schedule }),
   );

@@ -4,7 +4,7 @@ import type { TakeBackupRequest__Output } from "../../../proto/gen/gpumesh/v1/Ta
 import type { PassphraseKey } from "../../../runtime/passphrase-key.ts";
 import { send } from "../../../runtime/streams.ts";
 import { createBackup } from "../../backup/backup.ts";
-import { freshStore, needSupport, type ApiContext } from "../api-context.ts";
+import { freshStore, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 
 export async function takeBackup(
@@ -13,7 +13,6 @@ export async function takeBackup(
 ): Promise<void> {
   const key = parseBackupKey(call.request.key);
   const store = await freshStore(context);
-  needSupport(context, "backups", "take backups");
   const cancelled = new AbortController();
   call.once("cancelled", () => cancelled.abort());
   if (call.cancelled) return;

@@ -1,5 +1,4 @@
 import { status } from "@grpc/grpc-js";
-import { supports } from "../../../model/format.ts";
 import type { Code } from "../../../model/job/job.ts";
 import type { Principal } from "../../../model/users/principal.ts";
 import type { StateView } from "../../../state/state-view.ts";
@@ -21,7 +20,7 @@ export async function authorizeUploads(
   if (context.isDryRun) return;
   const view = storeOf(context).view();
   const { workspace } = user;
-  if (workspace === undefined || view.mesh?.userIsolation !== true || !supports(view, "artifacts")) return;
+  if (workspace === undefined || view.mesh?.userIsolation !== true) return;
   for (const {
     id,
     nodes: [node = ""],

@@ -1,5 +1,4 @@
 import { status } from "@grpc/grpc-js";
-import { supports } from "../../../model/format.ts";
 import { readersOfData } from "../../../state/apply/data-set.ts";
 import { unknownName } from "../../../jobfile/nearest-name.ts";
 import { jobSpec } from "../../../model/job/job-spec.ts";
@@ -11,15 +10,7 @@ import { findDataSet } from "../../../model/data/data-set.ts";
 import { seenBy, type Principal } from "../../../model/users/principal.ts";
 import type { StateView } from "../../../state/state-view.ts";
 import { Visibility } from "../../../state/visibility.ts";
-import {
-  needSupport,
-  checkName,
-  checkRequestId,
-  freshStore,
-  resultOf,
-  storeOf,
-  type ApiContext,
-} from "../api-context.ts";
+import { checkName, checkRequestId, freshStore, resultOf, storeOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { authorizeOwned } from "../middleware/ownership.ts";
 import { mustBeOwn } from "../middleware/workspace-scope.ts";
@@ -42,24 +33,13 @@ export async function setDataSet(
       "invalid content field: upload the files with PutContent, and pass its result unchanged",
     );
   const view = (await freshStore(context)).view();
-  if (!supports(view, "uploads"))
-    throw new CallError(
-      status.FAILED_PRECONDITION,
-      "some nodes run an older gpumesh, which does not support data sets: upgrade them first",
-    );
-  if (tree && !supports(view, "trees"))
-    throw new CallError(
-      status.FAILED_PRECONDITION,
-      "some nodes run an older gpumesh, which cannot read this data set format: upgrade them first",
-    );
   const workspace = chooseWorkspace(view, request, by);
   await authorizeUploads(context, by, [code]);
   const replaced = findDataSet(view.mesh, name, workspace ?? "");
   if (replaced?.workspace === workspace) authorizeOwned(view, by, `data set ${name}`, replaced?.putBy);
-  if (workspace !== undefined) needSupport(context, "userIsolation", "restrict a data set to one workspace");
   if (code === undefined && view.answerTo(requestId) === null) checkRemoval(view, name, workspace, by);
   if (context.isDryRun) return {};
-  const size = fileBytes !== undefined && supports(view, "trees") && { fileBytes };
+  const size = fileBytes !== undefined && { fileBytes };
   const content = code === undefined ? null : { ...code, files, ...size, ...(tree && { tree }) };
   const command = { kind: "setDataSet", at: context.now(), requestId, name, content, by: by.name } as const;
   await resultOf(storeOf(context).propose({ ...command, ...(workspace !== undefined && { workspace }) }));
@@ -75,8 +55,8 @@ export async function listDataSets(
   const isSeen = seenBy(user);
   const visibility = Visibility.forUser(view, user);
   return {
-    takesTrees: supports(view, "trees"),
-    takesCodeTrees: supports(view, "codeTrees"),
+    takesTrees: true,
+    takesCodeTrees: true,
     dataSets: [...readersOfData(view)]
       .filter(([{ workspace }]) => isSeen(workspace))
       .map(([set, jobs]) => [located(view, set), jobs] as const)

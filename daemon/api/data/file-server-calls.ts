@@ -8,15 +8,7 @@ import type { SetFileServerReply } from "../../../proto/gen/gpumesh/v1/SetFileSe
 import type { SetFileServerRequest__Output } from "../../../proto/gen/gpumesh/v1/SetFileServerRequest.ts";
 import type { Principal } from "../../../model/users/principal.ts";
 import { Visibility } from "../../../state/visibility.ts";
-import {
-  checkName,
-  checkRequestId,
-  freshStore,
-  needSupport,
-  resultOf,
-  storeOf,
-  type ApiContext,
-} from "../api-context.ts";
+import { checkName, checkRequestId, freshStore, resultOf, storeOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 
 export async function setFileServer(
@@ -27,7 +19,6 @@ export async function setFileServer(
   checkRequestId(requestId);
   checkName(name);
   const { nodes, mesh } = (await freshStore(context)).view();
-  needSupport(context, "volumes", "serve files");
   const known = mesh?.fileServers?.map((server) => server.name) ?? [];
   if (node === "" && !known.includes(name))
     throw new CallError(status.NOT_FOUND, unknownName("file server", name, known));

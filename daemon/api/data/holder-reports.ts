@@ -12,8 +12,7 @@ import { CatalogueLookup } from "../../../state/artifacts/lookup.ts";
 import { isServing, replicaCandidates } from "../../../state/artifacts/placement.ts";
 import { formatOf } from "../../../state/format.ts";
 import { unary } from "../../mesh/peer-handlers.ts";
-import type { Store } from "../../state-store/store.ts";
-import { freshStore, needSupport, resultOf, storeOf, type ApiContext } from "../api-context.ts";
+import { freshStore, resultOf, storeOf, type ApiContext } from "../api-context.ts";
 import { callingDaemon } from "../middleware/guard.ts";
 
 const EXPECTED_PER_PAGE = 2_000;
@@ -25,11 +24,6 @@ export function holderReportCalls(
   context: ApiContext,
 ): Pick<PeerHandlers, "PlaceArtifact" | "ListExpected" | "ReportHoldings" | "DecideDeletion"> {
   let index: { readonly untilMs: number; readonly find: ReturnType<typeof indexExpected> } | undefined;
-  const openStore = async (): Promise<Store> => {
-    const store = await freshStore(context);
-    needSupport(context, "artifacts", "record copies");
-    return store;
-  };
   return {
     PlaceArtifact: unary(async (call) => {
       const node = nodeId(callingDaemon(call));
@@ -42,7 +36,7 @@ export function holderReportCalls(
           format: formatOf(view),
         };
       }
-      const store = await openStore();
+      const store = await freshStore(context);
       const holders = [...logsOnNodes(store.view(), [node])].flatMap((logs) => holdersOf(store.view(), logs));
       const others = holders.filter((name) => name !== node && isServing(store.view().nodes.get(name)));
       // The caller must have all logs itself before another copy is given up.
@@ -59,7 +53,7 @@ export function holderReportCalls(
     }),
 
     ListExpected: unary(async (call) => {
-      const view = (await openStore()).view();
+      const view = (await freshStore(context)).view();
       const beganMs = performance.now();
       if (index === undefined || beganMs > index.untilMs) {
         const find = indexExpected(view, context.now());
@@ -80,7 +74,7 @@ export function holderReportCalls(
     }),
 
     ReportHoldings: unary(async (call) => {
-      const [store, node, at] = [await openStore(), nodeId(callingDaemon(call)), context.now()];
+      const [store, node, at] = [await freshStore(context), nodeId(callingDaemon(call)), context.now()];
       const { missing, found, expired, attempts, labelsJson, labelsEpoch } = call.request;
       if (attempts !== null) await store.propose(auditMachine(store.view(), node, attempts.names, at));
       const expiry = noteExpiry(store.view(), node, expired, at);

@@ -14,15 +14,7 @@ import { hasMeshRole, type Principal } from "../../../model/users/principal.ts";
 import { personalName } from "../../../model/users/user.ts";
 import { seal, SUBSCRIPTION_OWNER } from "../../security/sealing.ts";
 import type { ApiContext } from "../api-context.ts";
-import {
-  authorityKeyOf,
-  checkName,
-  checkRequestId,
-  freshStore,
-  needSupport,
-  resultOf,
-  storeOf,
-} from "../api-context.ts";
+import { authorityKeyOf, checkName, checkRequestId, freshStore, resultOf, storeOf } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 
 const PLACE_LENGTH_MAX = 4_096;
@@ -36,7 +28,6 @@ export async function setSubscription(
   const { requestId, way } = request;
   checkRequestId(requestId);
   if (way !== "") checkName(request.name);
-  needSupport(context, "notifications", "send notices");
   const store = storeOf(context);
   const admitted = hasMeshRole(by, "owner") ? request : asPersonal(context, request, by);
   const { name } = admitted;
@@ -53,7 +44,6 @@ function asPersonal(
   request: SetSubscriptionRequest__Output,
   user: Principal,
 ): SetSubscriptionRequest__Output {
-  needSupport(context, "personalTokens", "send personal notifications");
   const name = personalName(user.name, request.name);
   if (request.way === "") return { ...request, name };
   const isAboutOwnJobs =

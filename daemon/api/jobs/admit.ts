@@ -8,7 +8,7 @@ import { listInputs, type Link } from "../../../model/job/link.ts";
 import type { Principal } from "../../../model/users/principal.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import type { Store } from "../../state-store/store.ts";
-import { freshStore, needSupport, storeOf, type ApiContext } from "../api-context.ts";
+import { freshStore, storeOf, type ApiContext } from "../api-context.ts";
 
 /** A verdict without a denial, which ends the call instead. */
 export type Outcome<Value = JobSpec> = Exclude<Verdict<Value>, { kind: "denied" }>;
@@ -62,9 +62,4 @@ async function loadInput(store: Store, id: JobId): Promise<Input> {
   const sample = findSample(store.view(), id);
   const whole = sample && (await store.wholeJob(sample));
   return { id, sample: whole?.spec };
-}
-
-/** Voters before format 6 apply sweeps and changes by the caller's name, which would give a token all rights of its user. */
-export function needRoleSupport(context: ApiContext, { isReduced }: Principal): void {
-  if (isReduced) needSupport(context, "principals", "hold a token to a lower role than its user's");
 }

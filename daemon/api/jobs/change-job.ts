@@ -8,9 +8,8 @@ import { parseSweepFile } from "../../../jobfile/sweep/sweep-file.ts";
 import type { Admitted, AdmittedChange } from "../../../model/admitted.ts";
 import { defined, given } from "../../../model/defined.ts";
 import { describeFault } from "../../../model/fault.ts";
-import { supports } from "../../../model/format.ts";
 import { jobId, type JobId } from "../../../model/ids.ts";
-import { requeueOf, updatedSpec, type ChangeJob, type JobUpdate } from "../../../model/job/job-change.ts";
+import { requeueOf, updatedSpec, type JobUpdate } from "../../../model/job/job-change.ts";
 import { listReplacedSecrets } from "../../../model/job/batch-variables.ts";
 import type { JobSpec, NamedValue } from "../../../model/job/job.ts";
 import type { Secret } from "../../../model/secrets/secret.ts";
@@ -21,20 +20,13 @@ import { lookUpDefaults, type DefaultsLookup } from "../../../model/pool/pool-ru
 import { isConfined, type Principal } from "../../../model/users/principal.ts";
 import { listForeign, workspaceOfJob } from "../../../scheduler/admission/workspaces.ts";
 import { findTarget, type Target } from "../../../state/change-target.ts";
-import {
-  checkRequestId,
-  freshStore,
-  needSupport,
-  resultOf,
-  storeOf,
-  type ApiContext,
-} from "../api-context.ts";
+import { checkRequestId, freshStore, resultOf, storeOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { remarkOnLoss } from "../middleware/ownership.ts";
 import { applyChange, loadToRunAgain, whyUnchangeable } from "./resubmit-job.ts";
 import { parseAtOnce, parseUpdate } from "./parse-update.ts";
 import { joinWarnings } from "./warnings.ts";
-import { Admitter, needRoleSupport, type Outcome } from "./admit.ts";
+import { Admitter, type Outcome } from "./admit.ts";
 import { withUploadedData } from "../../../model/data/project-data.ts";
 
 type Request = ChangeJobRequest__Output;
@@ -46,7 +38,6 @@ export async function changeJob(
 ): Promise<ChangeJobReply> {
   const { requestId } = request;
   checkRequestId(requestId);
-  needSupport(context, "jobChanges", "hold, release, update or requeue jobs");
   const store = await freshStore(context);
   if (store.view().answerTo(requestId)?.kind === "applied") return {};
   const change = await admitChange(context, request, by);
@@ -63,7 +54,7 @@ export async function changeJob(
       job,
       change,
       by: by.name,
-      ...roleForApply(context, by),
+      byOperator: !isConfined(by),
     }),
   );
   if (change.kind !== "update") return reply;
@@ -76,11 +67,6 @@ function warnOfStartedTasks(view: StateView, id: JobId, { env, unset }: JobUpdat
   const started = findTarget(view, id)?.jobs.filter(({ state }) => state.kind !== "queued").length ?? 0;
   if (started === 0) return undefined;
   return `${started === 1 ? "1 task has started, and keeps" : `${started} tasks have started, and keep`} the old variables, also in a retry`;
-}
-
-function roleForApply(context: ApiContext, caller: Principal): Pick<ChangeJob, "byOperator"> {
-  needRoleSupport(context, caller);
-  return supports(storeOf(context).view(), "principals") ? { byOperator: !isConfined(caller) } : {};
 }
 
 async function admitChange(context: ApiContext, request: Request, by: Principal): Promise<AdmittedChange> {
@@ -115,7 +101,6 @@ async function admitUpdate(context: ApiContext, request: Request, by: Principal)
     context.now(),
   );
   if ((asked.env ?? asked.unset ?? asked.after) !== undefined) {
-    needSupport(context, "queuedUpdates", "change the variables or dependencies of a job");
     await checkNewContent(context, jobId(request.jobId), target, asked, by);
   }
   const admitter = new Admitter(context, by);
@@ -126,7 +111,6 @@ async function admitUpdate(context: ApiContext, request: Request, by: Principal)
   }
   if (update === undefined) throw new CallError(status.FAILED_PRECONDITION, `job ${request.jobId} has ended`);
   if (request.atOnce === undefined) return { kind: "update", update };
-  needSupport(context, "atOnceUpdates", "change how many tasks run at one time");
   return { kind: "update", update, atOnce: parseAtOnce(request.atOnce) };
 }
 

@@ -20,9 +20,8 @@ export async function listCheckpoint(
   call: ServerWritableStream<ListJobFilesRequest__Output, JobFiles>,
 ): Promise<void> {
   const { jobId, checkpointName } = call.request;
-  const located = await locateFiles(neighbours, jobId);
-  if (located === null) throw refusal("the leader is too old to list checkpoints: upgrade the mesh");
-  const newest = located.checkpoints.findLast(({ name }) => name === (checkpointName ?? name));
+  const { checkpoints } = await locateFiles(neighbours, jobId);
+  const newest = checkpoints.findLast(({ name }) => name === (checkpointName ?? name));
   const { parts = [], snapshot } = newest ?? {};
   if (parts.length === 0)
     throw refusal(`job ${jobId} has no replicated checkpoint; to see why: gpumesh job show ${jobId}`);
@@ -52,7 +51,7 @@ export async function relayFromHolder<Reply>(
 ): Promise<void> {
   const { jobId, checkpoint, path, offset } = call.request;
   const [tree = "", ...listedHolders] = checkpoint.split(" ", 1 + HOLDERS_MAX);
-  const step = (await locateFiles(neighbours, jobId))?.checkpoints
+  const step = (await locateFiles(neighbours, jobId)).checkpoints
     .map((one) => ({ ...one, parts: one.parts.filter(({ id }) => id === tree) }))
     .findLast(({ parts }) => parts.length > 0);
   const holders = step?.parts[0]?.nodes ?? listedHolders;

@@ -1,6 +1,5 @@
 import type { ReportCheckpointReply } from "../../../proto/gen/gpumesh/v1/ReportCheckpointReply.ts";
 import type { ReportCheckpointRequest__Output } from "../../../proto/gen/gpumesh/v1/ReportCheckpointRequest.ts";
-import { supports } from "../../../model/format.ts";
 import { FOLDER_WARNING_KINDS } from "../../../model/job/folder-warning.ts";
 import { JOB_WARNING_KINDS } from "../../../model/job/job-warning.ts";
 import { choosePartners } from "../../../state/artifacts/partners.ts";
@@ -26,7 +25,7 @@ export async function takeCheckpointReport(
     await resultOf(store.propose({ kind: "noteCheckpoint", at: context.now(), job: job.id, change }));
   }
   const { awaitsRead, hasRead = false } = request;
-  if (awaitsRead !== undefined && supports(store.view(), "declaredSaves")) {
+  if (awaitsRead !== undefined) {
     const change = { kind: "reading", attempt: attempt.number, awaitsRead, hasRead } as const;
     await resultOf(store.propose({ kind: "noteCheckpoint", at: context.now(), job: job.id, change }));
   }
@@ -40,13 +39,13 @@ export async function takeCheckpointReport(
   }
   for (const kind of FOLDER_WARNING_KINDS) {
     const text = request.folderWarnings[kind]?.slice(0, PROBLEM_LENGTH_MAX);
-    if (text === undefined || !supports(store.view(), "folderWarnings")) continue;
+    if (text === undefined) continue;
     const folderWarning = { kind, attempt: attempt.number, text };
     await resultOf(store.propose({ kind: "noteCheckpoint", at: context.now(), job: job.id, folderWarning }));
   }
   for (const kind of JOB_WARNING_KINDS) {
     const text = request.warnings[kind]?.slice(0, PROBLEM_LENGTH_MAX).replaceAll("\n", " ");
-    if (text === undefined || !supports(store.view(), "jobWarnings")) continue;
+    if (text === undefined) continue;
     const warning = { kind, attempt: attempt.number, node: caller, text };
     await resultOf(store.propose({ kind: "noteCheckpoint", at: context.now(), job: job.id, warning }));
   }
@@ -65,6 +64,6 @@ export async function takeCheckpointReport(
     candidates,
     partnersJson,
     hasAllNodes: !attempt.parts.some(isGone),
-    readsLabels: supports(view, "resumeChoice"),
+    readsLabels: true,
   };
 }

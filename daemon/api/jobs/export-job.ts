@@ -13,14 +13,7 @@ import type { Principal } from "../../../model/users/principal.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { ownerOfJob } from "../../security/sealing.ts";
 import type { Store } from "../../state-store/store.ts";
-import {
-  checkRequestId,
-  freshStore,
-  needSupport,
-  resultOf,
-  storeOf,
-  type ApiContext,
-} from "../api-context.ts";
+import { checkRequestId, freshStore, resultOf, storeOf, type ApiContext } from "../api-context.ts";
 import { Admitter } from "./admit.ts";
 import { sampleTrials, unwrap } from "./change-job.ts";
 import { ExportCheck } from "./export-check.ts";
@@ -34,7 +27,6 @@ export async function exportJob(
 ): Promise<ExportJobReply> {
   const { requestId } = request;
   checkRequestId(requestId);
-  needSupport(context, "exportRepair", "add or repair an export");
   const store = await freshStore(context);
   if (store.view().answerTo(requestId)?.kind === "applied") return {};
   const admitted =

@@ -5,8 +5,6 @@ import { explainEnding } from "../../../scheduler/explain/ending.ts";
 import { pastOfPool } from "../../../scheduler/explain/evictions.ts";
 import { describeUnsavedWork, listActive } from "../../../scheduler/explain/unsaved-work.ts";
 import { defined, given } from "../../../model/defined.ts";
-import type { CheckpointRecord } from "../../../model/job/checkpoint.ts";
-import { supports } from "../../../model/format.ts";
 import { jobId, type JobId } from "../../../model/ids.ts";
 import { summarizeCommand } from "../../../model/job/describe-command.ts";
 import { describeIdleWarning, findIdleWarning } from "../../../model/job/idle-limit.ts";
@@ -28,7 +26,6 @@ import type { ApiContext, Cancellable } from "../api-context.ts";
 import { checkRequestId, freshStore, resultOf, storeOf } from "../api-context.ts";
 import { describeDoomed } from "../../../scheduler/explain/doomed-jobs.ts";
 import { joinWarnings } from "./warnings.ts";
-import { whyNotQueued } from "../../../state/apply/jobs.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { remarkOnLoss } from "../middleware/ownership.ts";
 import { idleJobs } from "./idle-jobs.ts";
@@ -60,11 +57,6 @@ export async function cancelJob(
   const job = jobId(request.jobId);
   const store = storeOf(context);
   const command = { kind: "cancelJob", at: context.now(), requestId, job, by: user.name } as const;
-  if (request.now === true && !supports(store.view(), "gracePeriod"))
-    throw new CallError(
-      status.FAILED_PRECONDITION,
-      `job ${job} cannot be cancelled immediately until all nodes are upgraded: leave out --now`,
-    );
   const ending = explainEnding(store.view().job(job));
   // The refusal of `apply` would advise --now.
   if (ending?.onlyReplicates && request.now !== true)
@@ -77,11 +69,7 @@ export async function cancelJob(
     remark: joinWarnings(remark, describeDoomed(store.view(), job, request.isReplaced === true)),
   });
   const { now, onlyQueued } = request;
-  // An older mesh can check only here, and not at the commit.
-  const started = onlyQueued && whyNotQueued(store.view(), job);
-  if (started) throw new CallError(status.FAILED_PRECONDITION, started);
-  const guard = onlyQueued && supports(store.view(), "queuedCancels") && { onlyQueued };
-  await resultOf(store.propose({ ...command, ...(now && { now }), ...guard }));
+  await resultOf(store.propose({ ...command, ...(now && { now }), ...(onlyQueued && { onlyQueued }) }));
   const late = ending ?? explainEnding(store.view().job(job));
   return { ...reply, ...defined({ tooLate: late?.text }) };
 }
@@ -94,15 +82,8 @@ export async function noteCheckpoint(
   const step = request.stepJson === "" ? null : parseCheckpointRecord(request.stepJson);
   if (step?.kind === "malformed")
     throw new CallError(status.INVALID_ARGUMENT, `cannot parse the checkpoint record: ${step.reason}`);
-  const store = storeOf(context);
-  const record = step && (supports(store.view(), "declaredSaves") ? step.value : asInFormat7(step.value));
-  await resultOf(store.propose(record === null ? command : { ...command, step: record }));
+  await resultOf(storeOf(context).propose(step === null ? command : { ...command, step: step.value }));
   return {};
-}
-
-/** A node does not know the mesh's format, which may have risen since its attempt was placed. */
-function asInFormat7({ declaredAt: _at, onNotice: _onNotice, ...step }: CheckpointRecord): CheckpointRecord {
-  return step;
 }
 
 export async function getJob(context: ApiContext, request: GetJobRequest__Output): Promise<Job> {

@@ -135,14 +135,14 @@ async function relayOwnOrCopy<Request, Reply>(
     yield sourceAt(neighbours.peers, node, ask.own);
     const job = toJobId(Number(id));
     const locations = await locateFiles(neighbours, job);
-    const { parts = [] } = locations?.copied ?? {};
+    const { parts = [] } = locations.copied ?? {};
     const copied = parts.find((part) => part.node === node && part.attempt === attempt);
     const spec = parseJobSpec(specJson ?? "");
     const isKept = spec.kind === "value" && (spec.value.outputs?.keep ?? 1) > 1;
     const part: ResultPart = copied ?? { job, attempt, node: nodeId(node), holders: [] };
     loss = describeLostFiles(part);
     const holders = isKept ? resultSources(neighbours.directory, part) : part.holders;
-    const logs = (ask.isLog && locations?.logs?.[node]) ?? [];
+    const logs = (ask.isLog && locations.logs?.[node]) ?? [];
     // The node itself comes last. It has a copy only if its disk was wiped.
     const names = new Set([...holders, ...logs, part.lost?.logsOn ?? node].filter((name) => name !== node));
     for (const name of [...names, node]) yield sourceAt(neighbours.peers, name, ask.copy);

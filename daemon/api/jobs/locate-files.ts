@@ -1,4 +1,3 @@
-import { status } from "@grpc/grpc-js";
 import { z } from "zod";
 import type { LocateFilesReply } from "../../../proto/gen/gpumesh/v1/LocateFilesReply.ts";
 import { jobId } from "../../../model/ids.ts";
@@ -10,7 +9,6 @@ import { sourcesOf } from "../../../state/artifacts/plan.ts";
 import type { StateView } from "../../../state/state-view.ts";
 import { freshStore, type ApiContext } from "../api-context.ts";
 import { askLeader } from "../middleware/ask-leader.ts";
-import { callErrorOf } from "../../mesh/call-error.ts";
 import { locatedCheckpoint } from "../../../state/artifacts/holders.ts";
 
 const fileLocations = z.object({
@@ -26,15 +24,10 @@ export interface Neighbours extends Pick<ApiContext, "peers" | "directory"> {
   readonly leaderName: () => string | null;
 }
 
-/** Asks the leader which nodes hold a job's checkpoints and the copies of its results. Null from one before format 3. */
-export async function locateFiles(neighbours: Neighbours, job: number): Promise<FileLocations | null> {
-  try {
-    const reply = await askLeader(neighbours, neighbours.leaderName(), "peer.locateFiles", { jobId: job });
-    return fileLocations.parse(JSON.parse(reply.locationsJson));
-  } catch (error) {
-    if (callErrorOf(error).code === status.UNIMPLEMENTED) return null;
-    throw error;
-  }
+/** Asks the leader which nodes hold a job's checkpoints and the copies of its results. */
+export async function locateFiles(neighbours: Neighbours, job: number): Promise<FileLocations> {
+  const reply = await askLeader(neighbours, neighbours.leaderName(), "peer.locateFiles", { jobId: job });
+  return fileLocations.parse(JSON.parse(reply.locationsJson));
 }
 
 export async function locateOnLeader(context: ApiContext, job: number): Promise<LocateFilesReply> {

@@ -6,7 +6,6 @@ import { ARRAY_OF_BATCHES, batchSize, countBatches } from "../../../model/job/it
 import type { JobArray } from "../../../model/job/job-array.ts";
 import { jobSpec } from "../../../model/job/job-spec.ts";
 import { isTerminal, type JobSpec, type JobState } from "../../../model/job/job.ts";
-import { needSupport, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 
 type Request = Pick<SubmitJobRequest__Output, "array" | "items">;
@@ -19,17 +18,11 @@ export function requestedArray({ array, items }: Request): string {
 }
 
 /** Throws a CallError if the items are malformed, or if the job cannot take any. */
-export function requestedItems(
-  context: ApiContext,
-  { items }: Request,
-  spec: JobSpec,
-): Pick<JobSpec, "items"> {
+export function requestedItems({ items }: Request, spec: JobSpec): Pick<JobSpec, "items"> {
   if (!items) return {};
-  needSupport(context, "maps", "run a map");
   const parsed = jobSpec.shape.items.unwrap().safeParse(items);
   if (!parsed.success)
     throw refusal(parsed.error.issues.map(({ path, message }) => `${path.join(".")}: ${message}`).join("; "));
-  if (parsed.data.content.tree) needSupport(context, "codeTrees", "run a map over items from PutTree");
   checkTakesItems(spec);
   return { items: parsed.data };
 }

@@ -6,7 +6,7 @@ import type { Proposal } from "../../../model/admitted.ts";
 import { jobId } from "../../../model/ids.ts";
 import { activeAttempt, type Attempt, type JobRecord } from "../../../model/job/job.ts";
 import type { StateView } from "../../../state/state-view.ts";
-import { freshStore, needSupport, resultOf, type ApiContext } from "../api-context.ts";
+import { freshStore, resultOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { findAny, presentAny } from "./job-calls.ts";
 
@@ -25,7 +25,6 @@ export async function serveOwnJob(
       `wrong token for attempt ${attempt.number} of job ${job.id}`,
     );
   const command = commandFor(request.action, job, context.now());
-  if (command?.kind === "changeJob") needSupport(context, "jobChanges", "requeue jobs");
   if (command !== null) await resultOf(store.propose(command));
   return presentAny(store.view(), findAny(store, job.id), context);
 }

@@ -2,7 +2,6 @@ import { status } from "@grpc/grpc-js";
 import { callUnary } from "../../../proto/unary.ts";
 import { listCachedUploads } from "../../../scheduler/explain/cached-uploads.ts";
 import { nodesOf, removableJobs } from "../../../scheduler/explain/removal.ts";
-import { supports } from "../../../model/format.ts";
 import { jobId, type NodeId } from "../../../model/ids.ts";
 import { REMOVED_AT_ONCE_MAX } from "../../../model/job/removal-command.ts";
 import type { FindEndedJobsReply } from "../../../proto/gen/gpumesh/v1/FindEndedJobsReply.ts";
@@ -69,11 +68,6 @@ export async function removeJobs(
     parts.flatMap((part) => (part.nodes.includes(node) ? part.id : [])).slice(0, TREES_MAX);
   if (!onlyCount) {
     checkRequestId(requestId);
-    if (!supports(store.view(), "removal"))
-      throw new CallError(
-        status.FAILED_PRECONDITION,
-        "jobs cannot be removed until all nodes have this version of gpumesh",
-      );
     const jobs = jobIds.map(jobId);
     await resultOf(store.propose({ kind: "removeJobs", at: context.now(), requestId, jobs, by: by.name }));
   }

@@ -21,7 +21,7 @@ import { locatedSpec } from "../../../state/artifacts/holders.ts";
 import { describeExpiredUpload, retainedUntil } from "../../../state/artifacts/retention.ts";
 import { ownerOfJob, seal, unsealInMesh } from "../../security/sealing.ts";
 import type { Store } from "../../state-store/store.ts";
-import { authorityKeyOf, checkRequestId, freshStore, needSupport, type ApiContext } from "../api-context.ts";
+import { authorityKeyOf, checkRequestId, freshStore, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { Admitter, loadInputs } from "./admit.ts";
 import { findAny } from "./job-calls.ts";
@@ -96,7 +96,6 @@ function withResume(
   { id, spec }: Earlier,
   { resumeArgs = "", attempt }: Pick<Rerun, "resumeArgs" | "attempt">,
 ): JobSpec {
-  needSupport(context, "resume", "resume a job");
   if (spec.checkpoint === undefined) {
     const why = `job ${id} has no checkpoint: it was submitted without --checkpoint`;
     throw new CallError(status.FAILED_PRECONDITION, `${why}; to start from scratch: gpumesh job rerun ${id}`);

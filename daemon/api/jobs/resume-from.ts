@@ -6,7 +6,7 @@ import type { Principal } from "../../../model/users/principal.ts";
 import { listExporters } from "../../../state/files/exports.ts";
 import { orderBucketTask } from "../../orders/bucket-order.ts";
 import { CallError } from "../../mesh/call-error.ts";
-import { freshStore, needSupport, type ApiContext } from "../api-context.ts";
+import { freshStore, type ApiContext } from "../api-context.ts";
 import { Admitter, type Outcome } from "./admit.ts";
 import { joinWarnings } from "./warnings.ts";
 import { findSharedDirectory } from "../../../model/job/shared-directory.ts";
@@ -71,7 +71,6 @@ export async function pinExportedCheckpoint(
 > {
   const { resumeBucket: bucket } = job.spec;
   if (bucket === undefined) return {};
-  needSupport(context, "buckets", "resume from a bucket");
   const view = (await freshStore(context)).view();
   // The search uses the job's secrets, so it needs the right to run the job. A reader can only ask for a plan.
   if (user.role === "reader" || view.madeByRequest(job.requestId) !== null) return {};

@@ -15,15 +15,7 @@ import { ranUntil } from "../../../state/preemption.ts";
 import { whyNeverPreempted } from "../../../state/protection.ts";
 import { awaitsMark, isTestedAtMark, whyNotTested } from "../../../state/resume-test.ts";
 import { CallError } from "../../mesh/call-error.ts";
-import {
-  checkRequestId,
-  freshStore,
-  needSupport,
-  resultOf,
-  settled,
-  storeOf,
-  type ApiContext,
-} from "../api-context.ts";
+import { checkRequestId, freshStore, resultOf, settled, storeOf, type ApiContext } from "../api-context.ts";
 import { findAny } from "./job-calls.ts";
 
 export async function planResumeTest(
@@ -84,7 +76,6 @@ export async function getResumeTest(
 }
 
 function findTestable(context: ApiContext, id: number): JobRecord {
-  needSupport(context, "resumeTests", "test whether a job resumes");
   const store = storeOf(context);
   const job = findAny(store, id);
   if ("together" in job) throw refusal(id, `is an array; name one running task, as ${id}_INDEX`);

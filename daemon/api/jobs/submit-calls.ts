@@ -23,7 +23,7 @@ import type { SubmitJobsReply } from "../../../proto/gen/gpumesh/v1/SubmitJobsRe
 import type { SubmitJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobsRequest.ts";
 import { type Principal } from "../../../model/users/principal.ts";
 import type { ApiContext } from "../api-context.ts";
-import { checkRequestId, freshStore, needSupport, resultOf, storeOf } from "../api-context.ts";
+import { checkRequestId, freshStore, resultOf, storeOf } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { authorizeUploads } from "../data/authorize-upload.ts";
 import { readJob, type Place } from "../../../scheduler/admission/read-job.ts";
@@ -132,7 +132,7 @@ export async function validateJob(
   request: SubmitJobRequest__Output,
   user: Principal,
 ): Promise<Verdict> {
-  const [job] = linkJobs(context, [await parse(context, request, user)]);
+  const [job] = linkJobs([await parse(context, request, user)]);
   if (job === undefined) throw new Error("linking returned no result for a job");
   if (job.kind === "faults") return job;
   const submitter: Principal = user.role === "reader" ? { ...user, role: "contributor" } : user;
@@ -150,7 +150,7 @@ async function submitAll(
   const findKnown = (job: Verdict) =>
     job.kind === "job" ? storeOf(context).view().madeByRequest(job.requestId) : null;
   const admitter = new Admitter(context, user);
-  const jobs = linkJobs(context, parsed);
+  const jobs = linkJobs(parsed);
   const admitted = new Map<Verdict, AdmittedJob>();
   const faults = new Map<Verdict, Fault[]>();
   for (const job of jobs) {
@@ -241,8 +241,8 @@ async function parse(
   const ofUser = new Map(Object.entries(request.secrets));
   const spec = withSecrets(context, toJobSpec(job), parsed.secretValues, ofUser, requestId);
   if ("length" in spec) return { kind: "faults", faults: spec };
-  const code = codeOf(context, request);
-  const map = requestedItems(context, request, spec);
+  const code = codeOf(request);
+  const map = requestedItems(request, spec);
   await authorizeUploads(context, user, [code.code, map.items?.content]);
   const { warning: ofSource, ...resumes } = await resolveResumeFrom(context, spec, array !== null);
   const complete = {
@@ -250,7 +250,7 @@ async function parse(
     ...resumes,
     ...map,
     ...code,
-    ...submitterFacts(context, request, spec, user),
+    ...submitterFacts(request, spec, user),
   };
   const pinned = await pinExportedCheckpoint(
     context,
@@ -272,10 +272,7 @@ async function parse(
 }
 
 /** The job's uploaded code. */
-export function codeOf(
-  context: ApiContext,
-  { code }: Partial<Pick<SubmitJobRequest__Output, "code">>,
-): Pick<JobSpec, "code"> {
+export function codeOf({ code }: Partial<Pick<SubmitJobRequest__Output, "code">>): Pick<JobSpec, "code"> {
   if (!code) return {};
   const parsed = jobSpec.shape.code.safeParse(code);
   if (!parsed.success || parsed.data === undefined)
@@ -283,8 +280,6 @@ export function codeOf(
       status.INVALID_ARGUMENT,
       "invalid code field: upload the files with PutContent, and pass its result unchanged",
     );
-  needSupport(context, "uploads", "upload a folder with a job");
-  if (parsed.data.tree) needSupport(context, "codeTrees", "run code from PutTree");
   return { code: parsed.data };
 }
 
@@ -293,7 +288,7 @@ function resolveNames(jobs: readonly ParsedJob[]) {
 }
 
 /** Links each job to those that it names, or replaces it by the faults of these names. */
-function linkJobs(context: ApiContext, verdicts: readonly Verdict[]): readonly Verdict[] {
+function linkJobs(verdicts: readonly Verdict[]): readonly Verdict[] {
   const pipeline = resolveNames(verdicts.filter((one) => one.kind === "job"));
   // An unknown name may be that of a job with faults.
   const knowsAllNames = pipeline.size === verdicts.length;
@@ -302,9 +297,7 @@ function linkJobs(context: ApiContext, verdicts: readonly Verdict[]): readonly V
     const { links = [], unknown = [], faults = [] } = pipeline.get(job) ?? {};
     const all = [...faults, ...(knowsAllNames ? unknown.map(needsNumber).map(faultOfUnsupported) : [])];
     if (all.length > 0) return { kind: "faults", faults: all };
-    if (links.length === 0) return job;
-    needSupport(context, "pipelines", "resolve dependencies between jobs submitted together");
-    return { ...job, links };
+    return links.length === 0 ? job : { ...job, links };
   });
 }
 

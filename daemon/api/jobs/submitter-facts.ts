@@ -1,11 +1,9 @@
 import { status } from "@grpc/grpc-js";
 import { z } from "zod";
 import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
-import { supports } from "../../../model/format.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
 import { uploadedEnvironment as uploadSchema } from "../../../model/job/job-spec.ts";
 import type { Principal } from "../../../model/users/principal.ts";
-import { needSupport, storeOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 
 const ABSOLUTE_PATH = /^\/\P{Cc}{0,4095}$/u;
@@ -24,12 +22,10 @@ const submitterFactsSchema = z.object({
 });
 
 /**
- * The checkout and the Python environment that the client found around the submitter. The user did not ask for these,
- * so a mesh with older nodes leaves them out instead of refusing the job, unless the environment was uploaded.
+ * The checkout and the Python environment that the client found around the submitter.
  * Throws a CallError if they are malformed.
  */
 export function submitterFacts(
-  context: ApiContext,
   request: Pick<SubmitJobRequest__Output, keyof typeof submitterFactsSchema.shape>,
   { container, setup }: JobSpec,
   user: Principal,
@@ -41,17 +37,12 @@ export function submitterFacts(
   }
   const { git, pythonEnvironment, uploadedEnvironment } = parsed.data;
   const hasOwnEnvironment = container !== undefined || setup !== undefined;
-  if (uploadedEnvironment) {
-    needSupport(context, "environments", "upload an environment");
-    if (!pythonEnvironment || hasOwnEnvironment)
-      throw new CallError(
-        status.INVALID_ARGUMENT,
-        "uploadedEnvironment requires pythonEnvironment, and cannot be used with a container or setup",
-      );
-  }
-  const view = storeOf(context).view();
-  if (!supports(view, "environments")) return {};
-  if (!supports(view, "submittedFrom") || !ABSOLUTE_PATH.test(uploadedEnvironment?.submittedFrom ?? ""))
+  if (uploadedEnvironment && (!pythonEnvironment || hasOwnEnvironment))
+    throw new CallError(
+      status.INVALID_ARGUMENT,
+      "uploadedEnvironment requires pythonEnvironment, and cannot be used with a container or setup",
+    );
+  if (!ABSOLUTE_PATH.test(uploadedEnvironment?.submittedFrom ?? ""))
     delete uploadedEnvironment?.submittedFrom;
   return {
     ...(git && { git: { commit: git.commit, ...(git.dirty && { dirty: true }) } }),

@@ -2,14 +2,13 @@ import { status } from "@grpc/grpc-js";
 import type { CreateSweepRequest__Output } from "../../../proto/gen/gpumesh/v1/CreateSweepRequest.ts";
 import type { ParsedSweep } from "../../../jobfile/sweep/sweep-file.ts";
 import { describeFault } from "../../../model/fault.ts";
-import { supports } from "../../../model/format.ts";
 import type { JobSummary } from "../../../model/job/job.ts";
 import { storedContents } from "../../../model/job/retention.ts";
 import { hasTrialsLeft, sweepUploads, type Sweep } from "../../../model/job/sweep.ts";
 import { secretsIn } from "../../../model/secrets/secret.ts";
 import type { Principal } from "../../../model/users/principal.ts";
 import { describeExpiredUpload } from "../../../state/artifacts/retention.ts";
-import { needSupport, storeOf, type ApiContext } from "../api-context.ts";
+import { storeOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { withSecrets } from "./job-secrets.ts";
 import { codeOf } from "./submit-calls.ts";
@@ -18,15 +17,13 @@ import { attachData } from "./uploaded-data.ts";
 
 /** The code, commit and environment of every trial; undefined if there are none. Throws a CallError as a job's submit does. */
 export function sweepAttachments(
-  context: ApiContext,
   request: CreateSweepRequest__Output,
   sweep: ParsedSweep,
   user: Principal,
 ): Sweep["attached"] {
   const first = sweep.trial(0);
   if (first.kind === "faults") return undefined;
-  if (request.code) needSupport(context, "sweepRules", "upload a folder with a sweep");
-  const attached = { ...codeOf(context, request), ...submitterFacts(context, request, first.spec, user) };
+  const attached = { ...codeOf(request), ...submitterFacts(request, first.spec, user) };
   return Object.keys(attached).length > 0 ? attached : undefined;
 }
 
@@ -52,8 +49,7 @@ export function sweepSecrets(
 ): Sweep["secrets"] {
   const first = sweep.trial(0);
   const own = new Map(Object.entries(secrets));
-  if (first.kind === "faults" || own.size === 0 || !supports(storeOf(context).view(), "sweepSecrets"))
-    return undefined;
+  if (first.kind === "faults" || own.size === 0) return undefined;
   const spec = withSecrets(context, first.spec, new Map(), own, requestId);
   if ("length" in spec) throw new CallError(status.INVALID_ARGUMENT, spec.map(describeFault).join("; "));
   return secretsIn(spec).filter((secret) => "sealed" in secret);

@@ -1,9 +1,7 @@
 import { hash } from "node:crypto";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
-import { WALL_CLOCK_SECONDS_MAX } from "../../../jobfile/limits.ts";
 import { fileToKeep, parseSweepFile, type ParsedSweep } from "../../../jobfile/sweep/sweep-file.ts";
-import { isPattern } from "../../../model/metrics/output-reader.ts";
 import type { Fault } from "../../../model/fault.ts";
 import { jobId } from "../../../model/ids.ts";
 import { indexesOf } from "../../../model/index-set.ts";
@@ -19,7 +17,7 @@ import { describeLostAccess, type TrialSource } from "../../../scheduler/admissi
 import { workspaceOfJob } from "../../../scheduler/admission/workspaces.ts";
 import type { Store } from "../../state-store/store.ts";
 import type { ApiContext } from "../api-context.ts";
-import { checkRequestId, freshStore, needSupport, resultOf, storeOf } from "../api-context.ts";
+import { checkRequestId, freshStore, resultOf, storeOf } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { authorizeUploads } from "../data/authorize-upload.ts";
 import { remarkOnLoss } from "../middleware/ownership.ts";
@@ -29,7 +27,7 @@ import { defined } from "../../../model/defined.ts";
 import { confinementOf, findSubmitterRights } from "../../../model/users/confinement.ts";
 import { isConfined, seenBy, type Principal } from "../../../model/users/principal.ts";
 import { isOver } from "../../../state/sweep-outcome.ts";
-import { Admitter, loadInputs, needRoleSupport } from "./admit.ts";
+import { Admitter, loadInputs } from "./admit.ts";
 import { describeGroupExport, describeSkippedExport } from "../../../scheduler/explain/export-status.ts";
 import { ExportCheck } from "./export-check.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
@@ -49,7 +47,6 @@ export async function createSweep(
 ): Promise<SubmitJobReply> {
   const { sweepFile } = request;
   checkRequestId(request.requestId);
-  needRoleSupport(context, submittedBy);
   const requestId = ownRequestId(storeOf(context).view(), request.requestId, submittedBy);
   const kept = fileToKeep(sweepFile, submittedBy.workspace);
   if (kept.kind === "faults") return { jobId: 0, faults: [...kept.faults] };
@@ -57,7 +54,7 @@ export async function createSweep(
   const parsed = parseSweepFile(file);
   if (parsed.kind === "faults") return { jobId: 0, faults: [...parsed.faults] };
   const attached = defined({
-    attached: sweepAttachments(context, request, parsed, submittedBy),
+    attached: sweepAttachments(request, parsed, submittedBy),
     data: await sweepData(context, request, parsed, submittedBy),
     secrets: sweepSecrets(context, { ...request, requestId }, parsed),
   });
@@ -70,11 +67,6 @@ export async function createSweep(
   } = isKnown ? {} : await checkSample(context, submittedBy, { id: jobId(0), ...attached }, parsed);
   if (faults.length > 0) return { jobId: 0, faults: [...faults] };
   const { name, trials, atOnce, rules } = parsed;
-  if (Object.keys(rules).length > 0)
-    needSupport(context, "sweepRules", "use metric, earlyStopping or maxFailures in a sweep");
-  if (parsed.hasLiterals) needSupport(context, "literalValues", "read literal or lower-case parameters");
-  if (isPattern(rules.metric?.name ?? ""))
-    needSupport(context, "metricPatterns", "read a metric by a regular expression");
   const unchecked = first && (await new ExportCheck(context).check(requestId, first));
   if (context.isDryRun) return { jobId: 0, faults: [] };
   const ofExport = unchecked ?? (first && describeSkippedExport(storeOf(context).view(), first));
@@ -120,25 +112,16 @@ async function checkSample(
   sweep: TrialSource,
   file: ParsedSweep,
 ): Promise<{ readonly faults?: readonly Fault[]; readonly first?: JobSpec; readonly warning?: string }> {
-  // Each later leader reads the sweep's file again.
-  if (file.hasShorthands)
-    needSupport(context, "sweepRules", "read command, nodes, gpus, time or image in a sweep");
-  if (file.hasRunOptions)
-    needSupport(context, "runOptionNames", "read env, retries, slots, memory or the like in a sweep");
   const admitter = new Admitter(context, user);
   const store = storeOf(context);
   const sample = file.trial(0, lookUpDefaults(store.view().mesh));
   if (sample.kind === "faults") return sample;
-  if (sample.spec.after !== undefined)
-    needSupport(context, "sweepDependencies", "use after or inputsFrom in a sweep");
   const inputs = await loadInputs(store, sample.spec);
   let first: JobSpec | undefined;
   for (const index of file.trialsToCheck()) {
     const outcome = await admitter.ask((admission) => admission.trial(sweep, file, index, inputs));
     if (outcome.kind === "faults") return outcome;
     first ??= outcome.value;
-    if ((outcome.value.maxRunSeconds ?? 0) > WALL_CLOCK_SECONDS_MAX)
-      needSupport(context, "sweepRules", "give trials a time limit above 7 days");
     await nextTurn();
   }
   return defined({ first, warning: joinWarnings(...file.warnings, sample.warning) });

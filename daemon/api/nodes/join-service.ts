@@ -1,7 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import type { sendUnaryData, ServerUnaryCall } from "@grpc/grpc-js";
 import { defined } from "../../../model/defined.ts";
-import { supports } from "../../../model/format.ts";
 import { nodeId, type NodeId } from "../../../model/ids.ts";
 import { trustedAuthorities } from "../../../model/secrets/ca-rotation.ts";
 import { whyNotValid, whyUsedUp } from "../../../model/tokens/join-token.ts";
@@ -58,7 +57,6 @@ async function admit(context: ApiContext, request: JoinRequest__Output): Promise
   const daemonKey = await keyOf(request.certificateRequest);
   const { clientCertificateRequest } = request;
   const clientKey = clientCertificateRequest === "" ? null : await keyOf(clientCertificateRequest);
-  const numbered = supports(store.view(), "joinTerms");
   const result = await resultOf(
     store.propose({
       kind: "admitNode",
@@ -67,17 +65,22 @@ async function admit(context: ApiContext, request: JoinRequest__Output): Promise
       node: nodeId(name.data),
       tokenId: request.tokenId,
       secretHash: hashSecret(request.tokenSecret),
-      ...(numbered && { numbered }),
+      numbered: true,
     }),
   );
   if (result.kind !== "node") throw new CallError(status.INTERNAL, `unexpected result ${result.kind}`);
   const { mesh, tokens } = store.view();
   if (mesh === null) throw new Error("a join token was requested before the mesh existed");
-  const grant = { meshId: mesh.id, name: name.data, days: CERTIFICATE_DAYS, now: new Date() };
-  const member = numbered ? { member: result.number } : {};
+  const grant = {
+    meshId: mesh.id,
+    name: name.data,
+    member: result.number,
+    days: CERTIFICATE_DAYS,
+    now: new Date(),
+  };
   const user = defined({ person: findRequiredNumber(mesh.people, name.data) });
   const issue = async (role: Role, key: Uint8Array): Promise<string> =>
-    (await certifyKey(mesh.authority, key, { ...grant, ...member, ...(role === "client" && user), role }))
+    (await certifyKey(mesh.authority, key, { ...grant, ...(role === "client" && user), role }))
       .certificatePem;
   const { pool = "", spot = false } = tokens.get(request.tokenId) ?? {};
   const first = context.directory

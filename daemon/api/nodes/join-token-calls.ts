@@ -1,5 +1,4 @@
 import { status } from "@grpc/grpc-js";
-import { supports } from "../../../model/format.ts";
 import { nodeId, poolId } from "../../../model/ids.ts";
 import { whyNotValid, whyUsedUp, type JoinTerms, type JoinToken } from "../../../model/tokens/join-token.ts";
 import type { CreateJoinTokenReply } from "../../../proto/gen/gpumesh/v1/CreateJoinTokenReply.ts";
@@ -13,7 +12,6 @@ import type { Principal } from "../../../model/users/principal.ts";
 import { joinLine } from "../../installer/join-line.ts";
 import { nodeNameSchema } from "../../security/ca.ts";
 import { hashSecret, tokenOfRequest } from "../../security/join-token.ts";
-import type { Store } from "../../state-store/store.ts";
 import type { ApiContext } from "../api-context.ts";
 import { authorityKeyOf, checkName, checkRequestId, freshStore, resultOf, storeOf } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
@@ -34,20 +32,16 @@ export async function createJoinToken(
     throw invalid(`valid_ms is ${validMs}; it must be 0 to ${VALID_MAX_MS} (7 days)`);
   const asked = termsOf(request);
   const store = storeOf(context);
-  const isNew = knowsTerms(store);
-  if (!isNew && Object.keys(asked).length > 0)
-    throw tooOld("have a pool, a node, a number of uses or --spot");
   const { id, secret } = tokenOfRequest(authorityKeyOf(store), { user: user.name, requestId });
   const at = context.now();
   const expiresAt = at + validMs;
-  const terms = isNew ? { terms: { ...asked, by: user.name } } : {};
   const command = {
     kind: "addJoinToken",
     at,
     id,
     secretHash: hashSecret(secret),
     expiresAt,
-    ...terms,
+    terms: { ...asked, by: user.name },
   } as const;
   await resultOf(store.propose(command));
   // An earlier try of this request may have made the token. Then that token's expiry holds.
@@ -80,13 +74,8 @@ export async function revokeJoinToken(
   by: Principal,
 ): Promise<RevokeJoinTokenReply> {
   const store = await freshStore(context);
-  if (!knowsTerms(store)) throw tooOld("be revoked");
   await resultOf(store.propose({ kind: "revokeJoinToken", at: context.now(), id, by: by.name }));
   return {};
-}
-
-function knowsTerms(store: Store): boolean {
-  return supports(store.view(), "joinTerms");
 }
 
 /** Throws a CallError if a value is not allowed. */
@@ -114,11 +103,4 @@ function presentToken(token: JoinToken): KeptJoinToken {
 
 function invalid(message: string): CallError {
   return new CallError(status.INVALID_ARGUMENT, message);
-}
-
-function tooOld(what: string): CallError {
-  return new CallError(
-    status.FAILED_PRECONDITION,
-    `a join token cannot ${what} until all nodes have this version of gpumesh (see gpumesh node list)`,
-  );
 }

@@ -7,14 +7,7 @@ import { hasMeshRole, type Principal } from "../../../model/users/principal.ts";
 import { listPoolNames } from "../../../state/nodes/pool-names.ts";
 import type { StateView } from "../../../state/state-view.ts";
 import { CallError } from "../../mesh/call-error.ts";
-import {
-  checkName,
-  checkRequestId,
-  freshStore,
-  needSupport,
-  resultOf,
-  type ApiContext,
-} from "../api-context.ts";
+import { checkName, checkRequestId, freshStore, resultOf, type ApiContext } from "../api-context.ts";
 import { asTheyAre, knownNodes } from "./drain-calls.ts";
 
 export async function moveNode(
@@ -25,7 +18,6 @@ export async function moveNode(
   const { requestId } = request;
   checkRequestId(requestId);
   checkName(request.pool);
-  needSupport(context, "nodeMoves", "move a node to another pool");
   const store = await freshStore(context);
   const nodes = knownNodes(store, [request.node]);
   const [node, pool, view] = [nodeId(request.node), poolId(request.pool), store.view()];

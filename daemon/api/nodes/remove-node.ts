@@ -1,7 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import { nameLosses } from "../../../scheduler/explain/storage.ts";
 import { unknownName } from "../../../jobfile/nearest-name.ts";
-import { supports } from "../../../model/format.ts";
 import { nodeId } from "../../../model/ids.ts";
 import type { NodeRecord } from "../../../model/node/node.ts";
 import type { Machine } from "../../../model/pool/machine.ts";
@@ -45,8 +44,6 @@ export async function removeNode(
   const lost: Artifact[] = [];
   if (!hasBegun) {
     const refused = (why: string): CallError => new CallError(status.FAILED_PRECONDITION, why);
-    if (!supports(at.view, "removal"))
-      throw refused(`${id} cannot be removed until all nodes have this version of gpumesh`);
     const why = whyNotRemoved(at, known, context.now());
     if (why !== null) throw refused(why);
     const isAway = !isServing(known);

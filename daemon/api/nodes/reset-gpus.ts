@@ -1,4 +1,4 @@
-import { status, type ServiceError } from "@grpc/grpc-js";
+import { status } from "@grpc/grpc-js";
 import type { ResetGpusReply } from "../../../proto/gen/gpumesh/v1/ResetGpusReply.ts";
 import type { ResetGpusRequest__Output } from "../../../proto/gen/gpumesh/v1/ResetGpusRequest.ts";
 import { callUnary } from "../../../proto/unary.ts";
@@ -20,16 +20,15 @@ export async function resetGpus(
   if (!["", "on", "off"].includes(mig)) throw invalid("mig must be on, off or empty");
   knownNodes(await freshStore(context), [node]);
   const connection = context.peers.connection(node);
-  if (connection === null) throw unanswered(node, status.UNAVAILABLE);
-  return callUnary(connection.peer, "resetOwnGpus", request, { timeoutMs: NODE_TIMEOUT_MS }).catch(
-    (error: unknown) => Promise.reject(unanswered(node, (error as ServiceError).code)),
+  if (connection === null) throw unanswered(node);
+  return callUnary(connection.peer, "resetOwnGpus", request, { timeoutMs: NODE_TIMEOUT_MS }).catch(() =>
+    Promise.reject(unanswered(node)),
   );
 }
 
-function unanswered(node: string, code: status | undefined): CallError {
-  const why =
-    code === status.UNIMPLEMENTED
-      ? "runs an older gpumesh, which cannot reset GPUs: upgrade it first"
-      : `does not answer: see gpumesh node show ${node}`;
-  return new CallError(status.FAILED_PRECONDITION, `node ${node} ${why}`);
+function unanswered(node: string): CallError {
+  return new CallError(
+    status.FAILED_PRECONDITION,
+    `node ${node} does not answer: see gpumesh node show ${node}`,
+  );
 }

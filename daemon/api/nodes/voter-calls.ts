@@ -18,7 +18,7 @@ import type { VotersAtHand, VoterStep } from "../../voters/next-step.ts";
 import { wantedVoters } from "../../voters/wanted-voters.ts";
 import { whyNotWished } from "../../voters/wish.ts";
 import type { ApiContext } from "../api-context.ts";
-import { checkRequestId, freshStore, needSupport, resultOf } from "../api-context.ts";
+import { checkRequestId, freshStore, resultOf } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { NODE_TIMEOUT_SECONDS_MAX } from "../../../model/job/pause.ts";
 import type { Principal } from "../../../model/users/principal.ts";
@@ -134,10 +134,6 @@ export async function configureMesh(
   checkRequestId(request.requestId);
   const settings = settingsOf(request);
   const store = await freshStore(context);
-  if (settings.userIsolation !== undefined) needSupport(context, "userIsolation", "isolate users");
-  if (settings.ownJobsOnly !== undefined)
-    needSupport(context, "ownJobsOnly", "confine contributors to their own jobs");
-  if (settings.nodeTimeoutMs !== undefined) needSupport(context, "pause", "pause jobs");
   const { requestId } = request;
   await resultOf(store.propose({ kind: "configureMesh", at: context.now(), requestId, ...settings }));
   return {};

@@ -3,7 +3,6 @@ import { z } from "zod";
 import { nameLosses } from "../../../scheduler/explain/storage.ts";
 import { unknownName } from "../../../jobfile/nearest-name.ts";
 import { describeTrouble } from "../../../scheduler/explain/supply.ts";
-import { supports } from "../../../model/format.ts";
 import { inOneLine, type Finding } from "../../../model/node/finding.ts";
 import { CHOICES_MAX, recentTrouble } from "../../../model/pool/choice.ts";
 import { MACHINES_MAX, type Machine } from "../../../model/pool/machine.ts";
@@ -33,7 +32,7 @@ import { lastCopies } from "../../../state/artifacts/plan.ts";
 import { Visibility } from "../../../state/visibility.ts";
 import type { Store } from "../../state-store/store.ts";
 import { storeOf, type ApiContext } from "../api-context.ts";
-import { checkName, checkRequestId, freshStore, needSupport, resultOf } from "../api-context.ts";
+import { checkName, checkRequestId, freshStore, resultOf } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 
 const count = z.int().min(0).max(MACHINES_MAX);
@@ -68,7 +67,7 @@ export async function createPool(
 ): Promise<CreatePoolReply> {
   checkRequestId(requestId);
   checkName(pool);
-  const store = await storeWithPlans(context);
+  const store = await freshStore(context);
   const said = wordsOf(plan);
   const provider = providerOf(context, store, said.provider);
   const { cpus, memoryMib: memoryMiB } = said;
@@ -80,7 +79,7 @@ export async function createPool(
     provider,
     machine: { size: "", gpus: 0, gpuName: "", cpus, memoryMiB, pricePerHour: null, ...toMachine(said) },
     ...admitChoices(context, provider, plan),
-    ...mergeVmOptions(context, store, { provider }, plan),
+    ...mergeVmOptions(store, { provider }, plan),
     dedicated: { least: said.dedicatedLeast ?? 0, most: said.dedicatedMost ?? 0 },
     spot: { least: said.spotLeast ?? 0, most: said.spotMost ?? 0 },
     idleSeconds,
@@ -100,7 +99,7 @@ export async function changePool(
   { requestId, pool, change }: ChangePoolRequest__Output,
 ): Promise<ChangePoolReply> {
   checkRequestId(requestId);
-  const store = await storeWithPlans(context);
+  const store = await freshStore(context);
   const known = planNamed(store, pool);
   const said = wordsOf(change);
   const machine = toMachine(said);
@@ -111,7 +110,7 @@ export async function changePool(
   const made: PlanChange = {
     ...(said.provider === undefined ? {} : { provider: providerOf(context, store, said.provider) }),
     ...(Object.keys(machine).length === 0 ? {} : { machine: { ...known.machine, ...machine } }),
-    ...mergeVmOptions(context, store, { ...known, provider: said.provider ?? known.provider }, change),
+    ...mergeVmOptions(store, { ...known, provider: said.provider ?? known.provider }, change),
     ...admitChoices(context, said.provider ?? known.provider, change),
     dedicated: range(known.dedicated, said.dedicatedLeast, said.dedicatedMost),
     spot: range(known.spot, said.spotLeast, said.spotMost),
@@ -143,7 +142,7 @@ export async function deletePool(
   { requestId, pool, atOnce, awaitsList }: DeletePoolRequest__Output,
 ): Promise<DeletePoolReply> {
   checkRequestId(requestId);
-  const store = await storeWithPlans(context);
+  const store = await freshStore(context);
   if (store.view().answerTo(requestId) !== null) return {};
   const { pool: id } = planNamed(store, pool);
   const view = store.view();
@@ -155,7 +154,7 @@ export async function deletePool(
       `cannot delete pool ${id}: its node ${kept} may vote. First run: gpumesh mesh demote ${kept}`,
     );
   const lost = atOnce ? lastCopies(view, catalogue(view, context.now(), going).values(), ...going) : [];
-  const how = { atOnce, ...(awaitsList && supports(view, "strays") && { awaitsList }) };
+  const how = { atOnce, ...(awaitsList && { awaitsList }) };
   await resultOf(store.propose({ kind: "deletePool", at: context.now(), requestId, pool: id, ...how }));
   return { lost: nameLosses(lost) };
 }
@@ -209,15 +208,6 @@ export function presentPlan(
     trouble: describeTrouble(plan, now) || describeLastFailure(plan),
     leaving: leaving !== undefined,
   };
-}
-
-export async function storeWithPlans(context: ApiContext): Promise<Store> {
-  const store = await freshStore(context);
-  if (supports(store.view(), "autoscaling")) return store;
-  throw new CallError(
-    status.FAILED_PRECONDITION,
-    "the mesh cannot create machines until all nodes have this version of gpumesh (see gpumesh node list)",
-  );
 }
 
 export function planNamed(store: Store, pool: string, visibility = new Visibility(store.view(), null)): Plan {
@@ -284,7 +274,6 @@ function admitChoices(
   const { gangWaitSeconds, spotPricePerHour } = wordsOf(plan);
   const list = plan?.choices?.list;
   if ((list ?? gangWaitSeconds ?? spotPricePerHour) === undefined) return {};
-  needSupport(context, "poolChoices", "give a pool choices, a spot price or a gang wait");
   if ((list?.length ?? 0) > CHOICES_MAX) throw invalid(`give at most ${CHOICES_MAX} choices`);
   const record = storeOf(context).view().cloud.providers.get(provider);
   const choices = list?.map((said) => {
@@ -304,22 +293,14 @@ function admitChoices(
 
 /** The pool's options with this change; empty for a pool that never had any. */
 function mergeVmOptions(
-  context: ApiContext,
   store: Store,
   before: Pick<Plan, "provider" | "vm">,
   change: PoolPlan__Output | null,
 ): Pick<Plan, "vm"> {
   const vm = parse(vmOptions, withoutDefaults({ ...before.vm, ...given({ ...change }) }));
   if (Object.keys(vm).length === 0) return before.vm === undefined ? {} : { vm };
-  needSupport(context, "poolSettings", "give a pool its own image, disk or network");
-  if (vm.scratch !== undefined) needSupport(context, "scratch", "give a pool a scratch folder");
-  if (vm.powerOffAfterSeconds !== undefined) {
-    needSupport(context, "powerOff", "have a pool's machines power off");
-    if (before.provider === LOCAL_PROVIDER)
-      throw invalid("the machines of provider local are only processes: leave out --power-off-after");
-  }
-  if (vm.availabilitySet !== undefined)
-    needSupport(context, "availabilitySets", "give a pool an availability set");
+  if (vm.powerOffAfterSeconds !== undefined && before.provider === LOCAL_PROVIDER)
+    throw invalid("the machines of provider local are only processes: leave out --power-off-after");
   if (vm.availabilitySet !== undefined && vm.scaleSet !== undefined)
     throw invalid("availabilitySet: a VM cannot be in both an availability set and a scale set");
   const record = store.view().cloud.providers.get(before.provider);

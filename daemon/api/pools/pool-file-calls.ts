@@ -19,10 +19,8 @@ import { comparePoolFiles, formatPoolFile, toPoolFile } from "../../../jobfile/t
 import { onFileServers } from "../../../model/data/file-server.ts";
 import { defined } from "../../../model/defined.ts";
 import { describeFault, type Fault } from "../../../model/fault.ts";
-import { supports } from "../../../model/format.ts";
 import { poolId, type PoolId } from "../../../model/ids.ts";
 import { warnOfVariable } from "../../../model/job/bucket-advice.ts";
-import { findS3Setting } from "../../../model/job/volume.ts";
 import { allowsIdentity, identityFault } from "../../../model/pool/cloud-identity.ts";
 import { lookUpDefaults } from "../../../model/pool/pool-rules.ts";
 import type { SettingChange } from "../../../model/text/setting-changes.ts";
@@ -34,7 +32,6 @@ import {
   checkName,
   checkRequestId,
   freshStore,
-  needSupport,
   resultOf,
   settled,
   storeOf,
@@ -58,9 +55,6 @@ export async function editPoolFile(
   request: EditPoolFileRequest__Output,
   user: Principal,
 ): Promise<SetPoolReply> {
-  const instead =
-    "change one setting of a pool, only its whole file (gpumesh pool show POOL --file prints it)";
-  needSupport(context, "poolEdits", instead);
   return replaceFile(context, request, user, (before) => {
     try {
       // A file without `order` keeps the pool's, so removing it means naming the default.
@@ -101,7 +95,6 @@ async function replaceFile(
     const { kind: _, warning: ofFile, ...settings } = parsed;
     const faults = checkSettings(context, pool, settings, user);
     if (faults.length > 0) return { faults: [...faults] };
-    const read = supports(view, "poolEdits") && { replaces: view.mesh?.pools?.[pool]?.version ?? 0 };
     const after = toPoolFile({
       ...defined({ order: view.mesh?.queueOrders?.[pool] }),
       ...settings,
@@ -113,7 +106,7 @@ async function replaceFile(
       requestId,
       pool,
       ...settings,
-      ...read,
+      replaces: view.mesh?.pools?.[pool]?.version ?? 0,
     });
     const result = await settled(proposed);
     if (result.kind === "refused" && result.code === "stale" && tries < TRIES_MAX) continue;
@@ -136,28 +129,15 @@ function presentChange({ path, before, after }: SettingChange): PoolFileChange {
   };
 }
 
-/** Throws a CallError if the mesh is too old for the settings, or the user may not give them. */
+/** Throws a CallError if the user may not give the settings. */
 function checkSettings(
   context: ApiContext,
   pool: PoolId,
   settings: PoolFileSettings,
   user: Principal,
 ): readonly Fault[] {
-  if (settings.volumes !== undefined) needSupport(context, "volumes", "mount volumes");
-  if (settings.order !== undefined) needSupport(context, "queueOrder", "choose the order of a queue");
-  if (settings.jobSettings?.gpuIds !== undefined) needSupport(context, "gpuNumbers", "apply a pool's gpuIds");
-  if (settings.jobSettings !== undefined)
-    needSupport(context, "poolSettings", `apply a pool's ${Object.keys(settings.jobSettings).join(", ")}`);
-  if (settings.rules?.preemption !== undefined)
-    needSupport(context, "fairPreemption", "apply preemption: fair");
-  if (settings.rules !== undefined) needSupport(context, "poolRules", "apply a pool's defaults and limits");
   const { mesh } = storeOf(context).view();
   const hasIdentity = settings.jobSettings?.cloudIdentity === true;
-  if (hasIdentity || settings.volumes?.some(({ kind }) => kind === "gcs"))
-    needSupport(context, "buckets", "use gs:// or a cloud identity");
-  const storage = [...(settings.volumes ?? []), settings.rules?.defaults["export"] ?? {}];
-  const s3Setting = storage.map(findS3Setting).find(Boolean);
-  if (s3Setting !== undefined) needSupport(context, "s3Settings", `apply a bucket's ${s3Setting}`);
   if (hasIdentity && !allowsIdentity(mesh, pool) && !hasMeshRole(user, "owner"))
     throw new CallError(status.PERMISSION_DENIED, "only an owner can turn on cloudIdentity");
   if (!hasIdentity && settings.volumes?.some(({ identity }) => identity)) return [identityFault(pool)];

@@ -12,9 +12,8 @@ import type { ListProvidersRequest__Output } from "../../../proto/gen/gpumesh/v1
 import type { SetProviderReply } from "../../../proto/gen/gpumesh/v1/SetProviderReply.ts";
 import type { SetProviderRequest__Output } from "../../../proto/gen/gpumesh/v1/SetProviderRequest.ts";
 import type { ApiContext } from "../api-context.ts";
-import { checkName, checkRequestId, freshStore, needSupport, resultOf } from "../api-context.ts";
+import { checkName, checkRequestId, freshStore, resultOf } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
-import { storeWithPlans } from "./plan-calls.ts";
 
 const PROGRAM_LENGTH_MAX = 100_000;
 
@@ -29,11 +28,8 @@ export async function setProvider(
       status.INVALID_ARGUMENT,
       `the provider name ${name} is reserved for development meshes: choose another name`,
     );
-  const store = await storeWithPlans(context);
+  const store = await freshStore(context);
   const provider = given === null ? null : recordOf(name, given);
-  if (given?.azure?.managedIdentity === true) needSupport(context, "poolSettings", "use a managed identity");
-  if (/^\/\w+Galleries\//i.test(given?.azure?.image ?? ""))
-    needSupport(context, "poolSettings", "use this gallery");
   await resultOf(store.propose({ kind: "setProvider", at: context.now(), requestId, name, provider }));
   return {};
 }

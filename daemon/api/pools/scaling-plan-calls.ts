@@ -9,10 +9,10 @@ import type { PlanPoolReply } from "../../../proto/gen/gpumesh/v1/PlanPoolReply.
 import type { PlanPoolRequest__Output } from "../../../proto/gen/gpumesh/v1/PlanPoolRequest.ts";
 import type { Principal } from "../../../model/users/principal.ts";
 import { Visibility } from "../../../state/visibility.ts";
-import type { ApiContext } from "../api-context.ts";
+import { freshStore, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { validateJob } from "../jobs/submit-calls.ts";
-import { planNamed, storeWithPlans } from "./plan-calls.ts";
+import { planNamed } from "./plan-calls.ts";
 
 /** Of a longer array, only the first jobs count. */
 const MEMBERS_MAX = 1_000;
@@ -20,7 +20,7 @@ const MEMBERS_MAX = 1_000;
 export const planPoolBy =
   (planScaling: PlanScaling) =>
   async (context: ApiContext, request: PlanPoolRequest__Output, user: Principal): Promise<PlanPoolReply> => {
-    const store = await storeWithPlans(context);
+    const store = await freshStore(context);
     const plan = planNamed(store, request.pool, Visibility.forUser(store.view(), user));
     const now = context.now();
     const verdict = request.job === null ? null : await validateJob(context, request.job, user);

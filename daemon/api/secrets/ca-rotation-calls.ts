@@ -13,7 +13,7 @@ import {
 import { createSuccessor } from "../../security/ca.ts";
 import { answers } from "../../voters/members.ts";
 import { nameOf } from "../../voters/next-step.ts";
-import { freshStore, needSupport, resultOf, storeOf, type ApiContext } from "../api-context.ts";
+import { freshStore, resultOf, storeOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { votersAtHand } from "../nodes/voter-calls.ts";
 import { resealSecrets } from "./reseal.ts";
@@ -51,8 +51,6 @@ export async function beginCaRotation(
   caller: Principal,
 ): Promise<CaRotation> {
   const { view, members, progress } = await votersAtHand(context);
-  // An older voter would damage the records of ended jobs, and forget the keys of their secrets.
-  needSupport(context, "jobSummaries", "replace the CA key");
   const { mesh } = view;
   if (mesh !== null && number !== mesh.rotation?.number) {
     const down = members.voters.find((voter) => !answers(progress.get(voter)));
@@ -72,7 +70,6 @@ export async function finishCaRotation(
   by: Principal,
 ): Promise<CaRotation> {
   const { view, members } = await votersAtHand(context);
-  needSupport(context, "caRotation", "replace the CA key");
   if (view.mesh?.rotation?.stage.kind === "rotating") {
     for (const node of pendingNodes(view)) {
       if (members.voters.includes(node.number))

@@ -7,15 +7,7 @@ import type { SetSecretRequest__Output } from "../../../proto/gen/gpumesh/v1/Set
 import { seenBy, type Principal } from "../../../model/users/principal.ts";
 import { KEPT_OWNER, seal } from "../../security/sealing.ts";
 import type { ApiContext } from "../api-context.ts";
-import {
-  authorityKeyOf,
-  checkName,
-  checkRequestId,
-  freshStore,
-  needSupport,
-  resultOf,
-  storeOf,
-} from "../api-context.ts";
+import { authorityKeyOf, checkName, checkRequestId, freshStore, resultOf, storeOf } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { secretValueSchema } from "../jobs/job-secrets.ts";
 
@@ -42,7 +34,6 @@ export async function setSecret(
       `${by.name} has access only to workspace ${only}, but secret ${name} does not belong to that workspace`,
     );
   const workspace = given || (only ?? "");
-  if (workspace !== "") needSupport(context, "users", "restrict a secret to one workspace");
   const label = { owner: KEPT_OWNER, name };
   const sealed = value === undefined ? null : seal(authorityKeyOf(store), label, value);
   const command = {

@@ -26,12 +26,11 @@ import {
   checkName,
   checkRequestId,
   freshStore,
-  needSupport,
   resultOf,
   type ApiContext,
 } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
-import { requireUserSupport, roleNamed } from "./user-calls.ts";
+import { roleNamed } from "./user-calls.ts";
 
 const DAY_MS = 86_400_000;
 export const VALID_DEFAULT_MS = 90 * DAY_MS;
@@ -57,8 +56,6 @@ export async function createApiToken(
     throw invalid(`valid_ms is ${validMs}; it must be 0 to ${VALID_MAX_MS} (366 days)`);
   const role = personal ? choosePersonalRole(request, by) : roleNamed(request.role);
   if (role === undefined) throw invalid(`give the token a role, one of: ${USER_ROLES.join(", ")}`);
-  requireUserSupport(store);
-  if (personal) needSupport(context, "personalTokens", "make personal tokens");
   const url = await context.httpUrl();
   if (url === null)
     throw new CallError(
@@ -166,7 +163,6 @@ export async function revokeApiToken(
 ): Promise<RevokeApiTokenReply> {
   checkRequestId(requestId);
   const store = await freshStore(context);
-  requireUserSupport(store);
   const name = listManaged(store, user).some((one) => one.name === typed)
     ? typed
     : personalName(user.name, typed);

@@ -1,5 +1,4 @@
 import { X509Certificate } from "node:crypto";
-import { supports } from "../../../model/format.ts";
 import type { MeshKeys } from "../../../model/secrets/ca-rotation.ts";
 import { holderDigest, identityOf } from "../../security/identity.ts";
 import { resultOf, storeOf, type ApiContext } from "../api-context.ts";
@@ -20,11 +19,10 @@ export async function noteCertified(
   const certificate = new X509Certificate(certificatePem);
   const [identity, digest] = [identityOf(certificate), holderDigest(certificate)];
   if (identity?.role !== "client") return;
-  const unconfirmed = willConfirm && supports(storeOf(context).view(), "confirmedRenewals");
   const known = rotation.certified.find((holder) => holder.digest === digest);
-  const isUnrecorded = known === undefined || ("unconfirmed" in known && !unconfirmed);
+  const isUnrecorded = known === undefined || ("unconfirmed" in known && !willConfirm);
   if (!isUnrecorded) return;
-  const holders = [{ digest, user: identity.name, ...(unconfirmed && { unconfirmed }) }];
+  const holders = [{ digest, user: identity.name, ...(willConfirm && { unconfirmed: true as const }) }];
   const { number } = rotation;
   await resultOf(
     storeOf(context).propose({

@@ -14,7 +14,6 @@ import { Visibility } from "../../../state/visibility.ts";
 import type { ApiContext } from "../api-context.ts";
 import { checkName, checkRequestId, freshStore, resultOf, storeOf } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
-import { requireUserSupport } from "./user-calls.ts";
 import { presentSlots } from "../nodes/present-slots.ts";
 
 export async function setQuota(
@@ -29,7 +28,6 @@ export async function setQuota(
       "a quota applies to a workspace or a user; give one, not both",
     );
   checkName(user || workspace);
-  if (user !== "") requireUserSupport(storeOf(context));
   checkName(pool);
   if (gpus === undefined && jobs === undefined)
     throw new CallError(status.INVALID_ARGUMENT, "the request has no limit; give gpus, jobs or both");

@@ -7,7 +7,6 @@ import type { RemovePersonRequest__Output } from "../../../proto/gen/gpumesh/v1/
 import type { SetPersonReply } from "../../../proto/gen/gpumesh/v1/SetPersonReply.ts";
 import type { SetPersonRequest__Output } from "../../../proto/gen/gpumesh/v1/SetPersonRequest.ts";
 import { defined } from "../../../model/defined.ts";
-import { supports } from "../../../model/format.ts";
 import { USER_ROLES, type UserRecord, type UserRole } from "../../../model/users/user.ts";
 import { nodeNameSchema } from "../../security/ca.ts";
 import { hashSecret, tokenOfRequest } from "../../security/join-token.ts";
@@ -17,7 +16,6 @@ import {
   checkName,
   checkRequestId,
   freshStore,
-  needSupport,
   resultOf,
   storeOf,
   type ApiContext,
@@ -47,9 +45,7 @@ export async function setPerson(
   if (validMs < 0 || validMs > VALID_MAX_MS)
     throw invalid(`valid_ms is ${validMs}; it must be 0 to ${VALID_MAX_MS} (7 days)`);
   const store = storeOf(context);
-  requireUserSupport(store);
   const account = parseAccount(request);
-  if (account !== undefined) needSupport(context, "userIsolation", "map users to accounts");
   const at = context.now();
   const made = login ? tokenOfRequest(authorityKeyOf(store), { user: by.name, requestId }) : null;
   const role = roleNamed(request.role);
@@ -100,7 +96,6 @@ export async function removePerson(
 ): Promise<RemovePersonReply> {
   checkRequestId(requestId);
   const store = storeOf(context);
-  requireUserSupport(store);
   await resultOf(store.propose({ kind: "removePerson", at: context.now(), requestId, name, by: by.name }));
   return {};
 }
@@ -137,13 +132,6 @@ export function roleNamed(text: string): UserRole | undefined {
   const role = USER_ROLES.find((known) => known === text);
   if (role !== undefined || text === "") return role;
   throw invalid(`there is no role ${JSON.stringify(text.slice(0, 70))}: give ${USER_ROLES.join(", ")}`);
-}
-
-export function requireUserSupport(store: Store): void {
-  if (supports(store.view(), "users")) return;
-  const why =
-    "users cannot be given roles until all nodes have this version of gpumesh (see gpumesh node list)";
-  throw new CallError(status.FAILED_PRECONDITION, why);
 }
 
 function invalid(message: string): CallError {
