@@ -354,7 +354,7 @@ describe("gpumesh join-token", () => {
       CreateJoinToken: (call, reply) =>
         reply(null, { token: `t-${call.request.validMs}`, expiresAtMs: 1_777_636_800_000 }),
     });
-    const ran = await gpumesh("join-token", "--valid", "30m");
+    const ran = await gpumesh("join-token", "--expires", "30m");
     expect(ran).toMatchObject({ exitCode: 0, stdout: "t-1800000\n" });
     expect(ran.stderr).toContain("Valid until 2026-05-01T12:00:00Z");
   });
@@ -372,7 +372,7 @@ describe("gpumesh", () => {
     [["job", "logs", "7", "--stdout-only", "--stderr-only"]],
     [["status", "--output", "xml"]],
     [["status", "--timeout", "soon"]],
-    [["join-token", "--valid", "8d"]],
+    [["join-token", "--expires", "8d"]],
     [["run"]],
     [["job", "submit", "-f", "no-such-file.yaml"]],
     [["job", "submit"]],

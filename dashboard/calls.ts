@@ -21,14 +21,6 @@ export async function call<Reply>(name: string, request: object = {}): Promise<R
   return (await (await post(name, request)).json()) as Reply;
 }
 
-/** Null if the leader has an older version, which lacks the call. */
-export function unlessTooOld<Reply>(reply: Promise<Reply>): Promise<Reply | null> {
-  return reply.catch((error: unknown) => {
-    if (error instanceof Refusal && error.code === "unimplemented") return null;
-    throw error;
-  });
-}
-
 const HEAD_BYTES = 5;
 const IS_LAST = 0b10;
 

@@ -3,7 +3,7 @@ import type { GpuAllocation__Output as GpuAllocation } from "../proto/gen/gpumes
 import type { GpuHistory__Output as GpuHistory } from "../proto/gen/gpumesh/v1/GpuHistory.ts";
 import type { Node__Output as Node } from "../proto/gen/gpumesh/v1/Node.ts";
 import { ago } from "./amounts.ts";
-import { call, unlessTooOld } from "./calls.ts";
+import { call } from "./calls.ts";
 import { Period, titleBar } from "./choice.ts";
 import { colourOf } from "./gpu-map.ts";
 import { linkTo } from "./links.ts";
@@ -25,8 +25,7 @@ export class GpuTimeline {
     this.#nodes = all.filter(({ gpus }) => gpus.length > 0);
     const nodes = this.#nodes.slice(0, NODES_MAX).map(({ name }) => name);
     const request = { nodes, sinceMs: this.period.sinceMs };
-    this.#history =
-      nodes.length === 0 ? null : await unlessTooOld(call<GpuHistory>("GetGpuHistory", request));
+    this.#history = nodes.length === 0 ? null : await call<GpuHistory>("GetGpuHistory", request);
   }
 
   view(): ComponentChild {

@@ -84,7 +84,7 @@ export function rowsIn(csv: string): readonly Row[] {
   return rows.map((cells) => new Map(titles.map((title, index) => [title, Number(cells[index])])));
 }
 
-/** Empty for a job that has just begun, and for one of an older daemon. */
+/** Empty for a job that has no such file, as when it has just begun. */
 export async function textOf(request: object): Promise<string> {
   const pieces = await messagesOf<{ readonly data: string }>("ReadJobFile", request).catch(
     (error: unknown) => {

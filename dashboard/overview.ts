@@ -3,7 +3,7 @@ import type { ListNodesReply__Output as NodePage } from "../proto/gen/gpumesh/v1
 import type { Mesh__Output as Mesh } from "../proto/gen/gpumesh/v1/Mesh.ts";
 import type { Node__Output as Node } from "../proto/gen/gpumesh/v1/Node.ts";
 import type { SearchJobsReply__Output as Found } from "../proto/gen/gpumesh/v1/SearchJobsReply.ts";
-import { call, unlessTooOld } from "./calls.ts";
+import { call } from "./calls.ts";
 import { loading } from "./controls.ts";
 import { titleBar } from "./choice.ts";
 import { jobColumns } from "./job-table.ts";
@@ -39,7 +39,7 @@ export class Overview {
     const [mesh, { nodes }, findings] = await Promise.all([
       call<Mesh>("GetMesh"),
       call<NodePage>("ListNodes"),
-      unlessTooOld(call<ListFindingsReply>("ListFindings")),
+      call<ListFindingsReply>("ListFindings"),
     ]);
     this.#mesh = mesh;
     this.#nodes = byName(nodes);
@@ -47,7 +47,7 @@ export class Overview {
     // The rest is below the map, and the queue costs a pass over all jobs.
     draw();
     [this.#queue] = await Promise.all([
-      unlessTooOld(call<Found>("SearchJobs", { states: ["queued"], limit: JOBS_MAX })),
+      call<Found>("SearchJobs", { states: ["queued"], limit: JOBS_MAX }),
       this.#timeline.readOn(this.#nodes),
     ]);
   }

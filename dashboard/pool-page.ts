@@ -6,7 +6,7 @@ import type { PlanPoolReply__Output as ScalingPlan } from "../proto/gen/gpumesh/
 import type { Pool__Output as Pool } from "../proto/gen/gpumesh/v1/Pool.ts";
 import type { PoolMachine__Output as PoolMachine } from "../proto/gen/gpumesh/v1/PoolMachine.ts";
 import { actionButton, type Action } from "./actions.ts";
-import { call, Refusal, unlessTooOld } from "./calls.ts";
+import { call, Refusal } from "./calls.ts";
 import { loading } from "./controls.ts";
 import { stateMark } from "./job-table.ts";
 import { linksTo, linkTo, withLinks } from "./links.ts";
@@ -50,7 +50,7 @@ export class PoolPage {
     const { sinceMs } = this.#timeline.period;
     [this.#scalingPlan, this.#history] = await Promise.all([
       pool.plan && call<ScalingPlan>("PlanPool", { pool: name }),
-      pool.plan && unlessTooOld(call<PoolHistory>("GetPoolHistory", { pool: name, sinceMs })),
+      pool.plan && call<PoolHistory>("GetPoolHistory", { pool: name, sinceMs }),
       this.#timeline.readOn(nodes),
     ]);
     this.#pool = pool;

@@ -9,7 +9,7 @@ export function addressHeader(addresses: readonly string[]): Metadata {
   return header;
 }
 
-/** Empty for the replies of older daemons. */
+/** Empty if the reply names none. */
 export function addressesIn(header: Metadata): readonly string[] {
   return header.get(KEY)[0]?.toString().match(/\S+/g) ?? [];
 }

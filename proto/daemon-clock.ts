@@ -11,7 +11,7 @@ const DIFFERENCE_MS_MAX = 300_000;
  * The wall clock of the daemon at this address, to the second. Null if no daemon of this mesh answers. Works while
  * certificates seem to have ended, because one of the two clocks is wrong.
  *
- * The time is in the header `date`, which Node's HTTP/2 server adds to every answer, also in older versions.
+ * The time is in the header `date`, which Node's HTTP/2 server adds to every answer.
  */
 export async function clockOf(
   { host, port }: { readonly host: string; readonly port: number },

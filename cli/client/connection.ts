@@ -7,6 +7,7 @@ import { ApiError } from "./api-error.ts";
 import { BrokenCall, callErrorOf } from "./broken-call.ts";
 import { readContext, usableAddresses, type ClientContext } from "./context.ts";
 import { openDaemonChannel, type DaemonChannel } from "./daemon-channel.ts";
+import { checkLeaderVersion, FOR_ANY_VERSION } from "./mesh-version.ts";
 import { abortReason } from "./pause.ts";
 import { renewNow } from "./renew-context.ts";
 import { Retrying } from "./retrying.ts";
@@ -43,6 +44,9 @@ const TRY_TIMEOUT_MS = 5_000;
 const TRY_TIMEOUT_LEAST_MS = 500;
 const RENEW_AGAIN_MS = 10_000;
 
+/** The channels whose mesh has passed `checkVersion`. The CLI agent lends one to many connections. */
+const checkedChannels = new WeakSet<ApiClient>();
+
 /**
  * Connections to all daemons of one mesh. Calls go to the current daemon. After a failure the next daemon becomes the
  * current one, and the call is repeated there until `retryForMs` has passed.
@@ -67,6 +71,7 @@ export class Connection {
   #troubleToldAt = -Infinity;
   #current = 0;
   #pinned: string | undefined;
+  #versionCheck: Promise<void> | undefined;
 
   constructor(
     context: ClientContext,
@@ -144,6 +149,21 @@ export class Connection {
     this.#onTrouble?.(remainingMs);
   }
 
+  /** Rejects as `unary` does, and if the mesh is too old for this client. It asks the mesh once for each channel. */
+  async checkVersion(): Promise<void> {
+    const { signal } = this.#stopped;
+    if (signal.aborted) throw abortReason(signal);
+    if (checkedChannels.has(this.#line(this.address).api)) return;
+    this.#versionCheck ??= this.unary("getMesh", {})
+      .then(({ version }) => {
+        checkLeaderVersion(version);
+        const line = this.#lines.get(this.address);
+        if (line !== undefined) checkedChannels.add(line.api);
+      })
+      .finally(() => (this.#versionCheck = undefined));
+    await this.#versionCheck;
+  }
+
   /**
    * Carries out a call on any daemon, and repeats it if no answer comes. Rejects with `ApiError`, `MeshUnreachable` or
    * the signal's reason.
@@ -152,6 +172,7 @@ export class Connection {
     name: Name,
     request: RequestOf<ApiClient[Name]>,
   ): Promise<ReplyOf<ApiClient[Name]>> {
+    if (!FOR_ANY_VERSION.has(name)) await this.checkVersion();
     const signal = this.#stopped.signal;
     const retrying = new Retrying(this, signal);
     for (;;) {

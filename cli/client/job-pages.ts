@@ -14,7 +14,7 @@ export interface JobsOptions {
   readonly sweep?: number;
   /** Only jobs with this number or a lower one. */
   readonly upTo?: number;
-  /** As in `ListJobsRequest`. Older daemons ignore both. */
+  /** As in `ListJobsRequest`. */
   readonly filter?: {
     readonly users?: string[];
     readonly names?: string[];

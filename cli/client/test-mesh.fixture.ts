@@ -92,7 +92,8 @@ export async function serve(
 ): Promise<TestServer> {
   const server = new grpc.Server();
   if (certificates !== null) server.addService(loadMesh().Certificates.service, certificates);
-  server.addService(loadApi().Api.service, handlers as grpc.UntypedServiceImplementation);
+  const GetMesh: ApiHandlers["GetMesh"] = (_, done) => done(null, { version: "0.8.0" });
+  server.addService(loadApi().Api.service, { GetMesh, ...handlers } as grpc.UntypedServiceImplementation);
   const { certificate, key } = mesh.daemon;
   const pair = { cert_chain: Buffer.from(certificate), private_key: Buffer.from(key) };
   const credentials = grpc.ServerCredentials.createSsl(Buffer.from(mesh.ca), [pair], true);

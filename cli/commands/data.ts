@@ -44,7 +44,6 @@ export function addDataCommands(program: Command, bind: Bind): void {
       if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true)
         throw new CliError(`${folder} is not a folder on this machine`, EXIT.usage);
       return withMesh(cli, options, async (mesh) => {
-        const { storeFolder } = await import("./submit/code/legacy/store-tar.ts");
         const { listWithProgress, storeTree } = await import("./submit/code/store-folder.ts");
         await mesh.dryRun({
           setDataSet: { requestId: randomUUID(), name, content: PLACEHOLDER, ...defined({ workspace }) },
@@ -55,9 +54,7 @@ export function addDataCommands(program: Command, bind: Bind): void {
         });
         if (listing.files.every(({ type }) => type === "directory"))
           throw new CliError(`${folder} has no files; nothing was changed`, EXIT.failed);
-        const { content, fileCount, amount, sent } = (await mesh.takesTrees())
-          ? await storeTree(cli, mesh, folder, listing)
-          : await storeFolder(cli, mesh, folder, listing, { readableByAll: true });
+        const { content, fileCount, amount, sent } = await storeTree(cli, mesh, folder, listing);
         await mesh.setDataSet(name, content, { files: fileCount, fileBytes: listing.bytes, workspace });
         note(cli, `${name} has ${amount}: ${sent ?? "nothing had changed"}`);
         note(cli, `To read it, add to your job file: data: [{ name: ${name}, path: /data }]`);

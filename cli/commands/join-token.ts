@@ -9,7 +9,6 @@ import { wholeNumber } from "./whole-number.ts";
 
 interface TokenOptions {
   readonly expires?: string;
-  readonly valid?: string;
   readonly pool?: string;
   readonly spot?: boolean;
   readonly uses?: string;
@@ -28,7 +27,6 @@ export function addJoinTokenCommand(program: Command, bind: Bind): void {
     .option("--pool <pool>", "the pool of these machines, unless they name their own")
     .option("--spot", "these machines are spot VMs")
     .option("--name <node>", "the only node that may join with it");
-  command.addOption(command.createOption("--valid <duration>", "as --expires").hideHelp());
   bind<TokenOptions>(command, async (cli, options) => {
     const { pool, spot, name: node } = options;
     const uses = usesOf(options.uses);
@@ -100,9 +98,11 @@ function usesOf(text: string | undefined): number | undefined {
   return uses;
 }
 
-function validOf({ expires, valid }: TokenOptions): number {
-  const [flag, text] = expires === undefined ? ["--valid", valid ?? "1h"] : ["--expires", expires];
-  const validMs = spanOf(flag, text);
+function validOf({ expires = "1h" }: TokenOptions): number {
+  const validMs = spanOf("--expires", expires);
   if (validMs > 0 && validMs <= VALID_MAX_MS) return validMs;
-  throw new CliError(`${flag} ${JSON.stringify(text)}: give a time of at most 7d, such as 1h`, EXIT.usage);
+  throw new CliError(
+    `--expires ${JSON.stringify(expires)}: give a time of at most 7d, such as 1h`,
+    EXIT.usage,
+  );
 }

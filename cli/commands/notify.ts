@@ -51,11 +51,9 @@ export function addNotifyCommands(program: Command, bind: Bind): void {
     return withMesh(cli, options, async (mesh) => {
       const user = options.user === "me" ? mesh.user : options.user;
       const isPersonal = options.on === FAILURE_EVENTS && way === "mail" && !(await isOwner(mesh));
-      // Both came with one format. An older leader refuses that kind of event.
-      const hearsOfExports = options.on === FAILURE_EVENTS && (await mesh.takesCodeTrees());
       const on = isPersonal ? OWN_JOB_EVENTS : options.on;
       const wish: SubscriptionWish = {
-        on: hearsOfExports ? [...on, "job.exportFailed"] : on,
+        on: options.on === FAILURE_EVENTS ? [...on, "job.exportFailed"] : on,
         way,
         place,
         ...(user === undefined ? {} : { user }),

@@ -88,11 +88,6 @@ export function addUserCommands(program: Command, bind: Bind): void {
       );
     return withMesh(cli, options, async (mesh) => {
       const { person: user } = await mesh.setPerson(name, change);
-      if (change.account && user?.account === undefined)
-        throw new CliError(
-          "the leader runs an older gpumesh, which ignored --account. To upgrade: gpumesh mesh upgrade",
-          EXIT.failed,
-        );
       await present(cli, options, user, () => `${describe(user)}\n`);
       return EXIT.ok;
     });

@@ -34,7 +34,7 @@ export function dial(address: string): Promise<{ readonly fault: string; readonl
   });
 }
 
-/** Has another daemon dial. Null if it does not answer, or is too old. */
+/** Has another daemon dial. Null if it does not answer. */
 export function askToDial(
   peers: Pick<Peers, "connection">,
   node: string,

@@ -1,6 +1,5 @@
 import { randomUUID } from "node:crypto";
 import type { ChangeJobRequest } from "../../../proto/gen/gpumesh/v1/ChangeJobRequest.ts";
-import { ApiError } from "../api-error.ts";
 import type { Connection } from "../connection.ts";
 
 /** New values for a job. An absent one stays. */
@@ -63,16 +62,7 @@ export function changeCalls(connection: Connection): ChangeCalls {
     { requestId = randomUUID(), onRemark }: Parameters<ChangeCalls["requeueJob"]>[1] = {},
     values: ChangeJobRequest = {},
   ): Promise<void> => {
-    const { remark } = await connection
-      .unary("changeJob", { ...values, jobId, requestId, action })
-      .catch((error: unknown) => {
-        if (action !== "edit" || !(error instanceof ApiError) || !error.message.includes("action must be"))
-          throw error;
-        throw new ApiError(
-          "UNIMPLEMENTED",
-          "the leader is too old for this change, so nothing was changed: gpumesh mesh upgrade",
-        );
-      });
+    const { remark } = await connection.unary("changeJob", { ...values, jobId, requestId, action });
     if (remark) onRemark?.(remark);
   };
   return {

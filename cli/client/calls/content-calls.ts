@@ -1,13 +1,12 @@
 import type { Content__Output } from "../../../proto/gen/gpumesh/v1/Content.ts";
 import type { FindFolderReply__Output } from "../../../proto/gen/gpumesh/v1/FindFolderReply.ts";
-import type { FindFolderRequest } from "../../../proto/gen/gpumesh/v1/FindFolderRequest.ts";
 import type { TreeFile } from "../../../transfer/listed-file.ts";
 import { ApiError } from "../api-error.ts";
 import { BrokenCall } from "../broken-call.ts";
 import type { Connection } from "../connection.ts";
 import { Retrying } from "../retrying.ts";
 import type { Storage__Output } from "../../../proto/gen/gpumesh/v1/Storage.ts";
-import { putChunks } from "./legacy/put-chunks.ts";
+import { putChunks } from "./put-chunks.ts";
 
 export interface PutProgress {
   /** Bytes of the content that the mesh has now, whether or not they were sent. */
@@ -50,7 +49,7 @@ export interface ContentCalls {
     open: () => AsyncIterable<Uint8Array>,
     onProgress?: (progress: PutProgress) => void,
   ): Promise<Content__Output>;
-  /** The same as a tree, for `SubmitOptions.items` in a mesh that `takesCodeTrees`. */
+  /** The same as a tree, for `SubmitOptions.items`. */
   putItems(
     open: () => AsyncIterable<Uint8Array>,
     onProgress?: (progress: PutProgress) => void,
@@ -77,6 +76,7 @@ export function contentCalls(connection: Connection): ContentCalls {
     send: (onProgress: (progress: PutProgress) => void) => Promise<T>,
     onProgress?: (progress: PutProgress) => void,
   ): Promise<T> => {
+    await connection.checkVersion();
     const retrying = new Retrying(connection, connection.signalWith(undefined));
     const full = new Set<string>();
     for (let furthest = 0; ;) {
@@ -116,22 +116,9 @@ export function contentCalls(connection: Connection): ContentCalls {
       upload((report) => putChunks(connection, open(), connection.signalWith(undefined), report), onProgress),
     storage: () => connection.unary("getStorage", {}),
     findFolder: (path, nodes, options) =>
-      findFolder(connection, { path, nodes: [...nodes], ...options, listsSilent: true }),
+      connection.unary("findFolder", { path, nodes: [...nodes], ...options, listsSilent: true }),
     async nodesWithout(path, nodes, options) {
-      return (await findFolder(connection, { path, nodes: [...nodes], ...options })).lacking;
+      return (await connection.unary("findFolder", { path, nodes: [...nodes], ...options })).lacking;
     },
   };
-}
-
-async function findFolder(
-  connection: Connection,
-  request: FindFolderRequest,
-): Promise<FindFolderReply__Output> {
-  try {
-    return await connection.unary("findFolder", request);
-  } catch (error) {
-    // A daemon of an older version cannot find out, and takes no folder along either.
-    if (error instanceof ApiError && error.code === "UNIMPLEMENTED") return { lacking: [], silent: [] };
-    throw error;
-  }
 }

@@ -2,7 +2,6 @@ import { randomUUID } from "node:crypto";
 import type { Content__Output } from "../../../proto/gen/gpumesh/v1/Content.ts";
 import type { DataSet__Output } from "../../../proto/gen/gpumesh/v1/DataSet.ts";
 import type { Connection } from "../connection.ts";
-import { ApiError } from "../api-error.ts";
 
 export interface DataCalls {
   /**
@@ -25,22 +24,11 @@ export interface DataCalls {
     },
   ): Promise<void>;
   dataSets(): Promise<readonly DataSet__Output[]>;
-  /** False while some node is too old for `putTree`. */
-  takesTrees(): Promise<boolean>;
-  /** The same for a tree as a job's code. */
-  takesCodeTrees(): Promise<boolean>;
 }
 
 export function dataCalls(connection: Connection): DataCalls {
-  const list = () => connection.unary("listDataSets", {});
   return {
     async setDataSet(name, content, { files = 0, fileBytes, workspace, requestId = randomUUID() } = {}) {
-      // An older leader would ignore the field, and share the data set.
-      if (workspace !== undefined && !(await list()).takesTrees)
-        throw new ApiError(
-          "FAILED_PRECONDITION",
-          "cannot limit a data set to a workspace: some nodes run an older gpumesh. Upgrade them first: gpumesh mesh upgrade",
-        );
       const request = {
         requestId,
         name,
@@ -51,15 +39,6 @@ export function dataCalls(connection: Connection): DataCalls {
       };
       await connection.unary("setDataSet", request);
     },
-    dataSets: async () => (await list()).dataSets,
-    takesTrees: async () => (await list()).takesTrees,
-    async takesCodeTrees() {
-      try {
-        return (await list()).takesCodeTrees;
-      } catch (error) {
-        if (error instanceof ApiError && error.code === "UNIMPLEMENTED") return false;
-        throw error;
-      }
-    },
+    dataSets: async () => (await connection.unary("listDataSets", {})).dataSets,
   };
 }

@@ -3,7 +3,6 @@ import type { JobFiles__Output } from "../../../proto/gen/gpumesh/v1/JobFiles.ts
 import { BrokenCall } from "../broken-call.ts";
 import type { Connection } from "../connection.ts";
 import { Retrying } from "../retrying.ts";
-import { ApiError } from "../api-error.ts";
 
 /** A file that a job has written on one of its nodes. */
 export interface JobFile {
@@ -109,6 +108,7 @@ export function fileCalls(connection: Connection): FileCalls {
   const signal = connection.signalWith(undefined);
   return {
     async jobFiles(jobId, { attempt = 0, checkpoint = false, ...named } = {}) {
+      await connection.checkVersion();
       let messages: JobFiles__Output[] = [];
       const begun = steadily(() => {
         messages = [];
@@ -118,9 +118,6 @@ export function fileCalls(connection: Connection): FileCalls {
         );
       });
       for await (const message of begun) messages.push(message);
-      // A daemon before format 3 ignores the field, and lists the job's other files.
-      if (checkpoint && messages.some((message) => message.checkpoint === ""))
-        throw new ApiError("UNIMPLEMENTED", "this daemon is too old to list checkpoints: upgrade the mesh");
       return toList(messages);
     },
     async downloadJobFiles(jobId, downloads, options = {}) {

@@ -57,17 +57,8 @@ const REMOVAL_POLL_MS = 500;
 
 export function membershipCalls(connection: Connection): MembershipCalls {
   return {
-    async createJoinToken({ requestId = randomUUID(), ...options } = {}) {
-      const made = await connection.unary("createJoinToken", { requestId, ...options });
-      const { pool, spot, uses, node } = options;
-      // A leader of an older version makes a token without limits. Nobody has seen its secret yet.
-      if (made.kept === null && (pool || spot || uses || node))
-        throw new ApiError(
-          "FAILED_PRECONDITION",
-          "the leader runs an older version, which cannot limit join tokens: upgrade it first",
-        );
-      return made;
-    },
+    createJoinToken: ({ requestId = randomUUID(), ...options } = {}) =>
+      connection.unary("createJoinToken", { requestId, ...options }),
     async joinTokens() {
       const reply = await connection.unary("listJoinTokens", {});
       return reply.tokens;

@@ -18,7 +18,7 @@ interface PoolFileOptions {
   readonly requestId?: string;
   /** Hears of defaults that the pool's nodes cannot meet. */
   readonly onWarning?: (warning: string) => void;
-  /** Hears which settings have changed. It is not called if the leader does not say, as before 0.8.0. */
+  /** Hears which settings have changed. */
   readonly onChanges?: (changes: readonly SettingChange[]) => void;
 }
 

@@ -26,7 +26,7 @@ export interface RemovalCalls {
   leftovers(node: string): Promise<Leftovers__Output>;
   /** The ended jobs whose details and files are still there, with the members of arrays and the trials of sweeps. */
   endedJobs(options?: EndedJobsOptions): Promise<readonly number[]>;
-  /** The same, with the user of each. That is empty if the leader is too old to say. */
+  /** The same, with the user of each. */
   endedJobsByUser(
     options?: EndedJobsOptions,
   ): Promise<readonly { readonly id: number; readonly user: string }[]>;

@@ -5,7 +5,6 @@ import type { SubmitJobReply__Output } from "../../../proto/gen/gpumesh/v1/Submi
 import type { UploadedData__Output as UploadedData } from "../../../proto/gen/gpumesh/v1/UploadedData.ts";
 import type { UploadedEnvironment__Output as UploadedEnvironment } from "../../../proto/gen/gpumesh/v1/UploadedEnvironment.ts";
 import type { Fault } from "../../../model/fault.ts";
-import { ApiError } from "../api-error.ts";
 import type { Connection } from "../connection.ts";
 
 export type Submitted =
@@ -40,7 +39,7 @@ export interface SubmitOptions {
 }
 
 export interface RerunOptions {
-  /** Resumes from the checkpoint that was kept for this attempt, instead of the newest. Needs a leader of 0.8.0. */
+  /** Resumes from the checkpoint that was kept for this attempt, instead of the newest. */
   readonly attempt?: number;
   readonly requestId?: string;
   /** Start from the last checkpoint of the earlier job, which has ended, and with its paths. */
@@ -83,10 +82,7 @@ export interface SubmitCalls {
   submitAll(
     jobs: readonly (Omit<SubmitOptions, "array"> & { readonly jobFile: string })[],
   ): Promise<readonly SubmittedTogether[]>;
-  /**
-   * Checks a request before its files are uploaded. Rejects as the request would, or has the faults of each job. A leader that is
-   * too old for this finds none.
-   */
+  /** Checks a request before its files are uploaded. Rejects as the request would, or has the faults of each job. */
   dryRun(request: DryRunRequest): Promise<readonly (readonly Fault[])[]>;
   /** Queues a new job like an earlier one, with the same code, secrets and data. */
   rerun(id: number, options?: RerunOptions): Promise<Submitted>;
@@ -110,13 +106,8 @@ export function submitCalls(connection: Connection): SubmitCalls {
       );
     },
     async dryRun(request) {
-      try {
-        const { jobs } = await connection.unary("dryRun", request);
-        return jobs.map(({ faults }) => faults);
-      } catch (error) {
-        if (error instanceof ApiError && error.code === "UNIMPLEMENTED") return [];
-        throw error;
-      }
+      const { jobs } = await connection.unary("dryRun", request);
+      return jobs.map(({ faults }) => faults);
     },
     async rerun(jobId, { set = [], env = [], command, ...options } = {}) {
       const { requestId = randomUUID(), resume = false, resumeArgs = "", failed = false, attempt } = options;

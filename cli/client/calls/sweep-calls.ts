@@ -1,7 +1,6 @@
 import { randomUUID } from "node:crypto";
 import type { Sweep__Output as Sweep } from "../../../proto/gen/gpumesh/v1/Sweep.ts";
 import type { Fault } from "../../../model/fault.ts";
-import { ApiError } from "../api-error.ts";
 import type { Connection } from "../connection.ts";
 import { pause } from "../pause.ts";
 import type { SubmitOptions } from "./submit-calls.ts";
@@ -55,12 +54,6 @@ export function sweepCalls(connection: Connection): SweepCalls {
       if (faults.length > 0) return { kind: "faults", faults };
       // A sweep that this call made is younger than the call, even if the answer to its first try was lost.
       const wasThere = ageMs > performance.now() - begun;
-      // A daemon that does not know `ended` has dropped the uploads too.
-      if ((attached.code ?? attached.uploadedEnvironment) && (await calls.sweep(jobId)).ended === undefined) {
-        await calls.stopSweep(jobId);
-        const message = `sweep ${jobId} was stopped: the mesh runs an older gpumesh, which cannot send uploads to trials. Upgrade the mesh, or add --no-upload`;
-        throw new ApiError("FAILED_PRECONDITION", message);
-      }
       return { kind: "submitted", jobId, wasThere, ...(warning && { warning }) };
     },
     sweep(sweepId, { ranked = 0 } = {}) {
@@ -71,12 +64,12 @@ export function sweepCalls(connection: Connection): SweepCalls {
       for (;;) {
         const sweep = await calls.sweep(id);
         yield sweep;
-        if (isOver(sweep)) return;
+        if (sweep.ended) return;
         await pause(WATCH_EVERY_MS, stopped);
       }
     },
     async waitForSweep(id, options) {
-      for await (const sweep of calls.watchSweep(id, options)) if (isOver(sweep)) return sweep;
+      for await (const sweep of calls.watchSweep(id, options)) if (sweep.ended) return sweep;
       throw new Error(`the status stream closed before sweep ${id} ended`);
     },
     async sweeps({ limit = Infinity } = {}) {
@@ -96,14 +89,6 @@ export function sweepCalls(connection: Connection): SweepCalls {
       connection.unary("resubmitSweep", { sweepId, requestId }),
   };
   return calls;
-}
-
-/** Older daemons do not say it. */
-function isOver({ ended, stopped, trials, trialsByState }: Sweep): boolean {
-  const { succeeded = 0, failed = 0, cancelled = 0, ...open } = trialsByState;
-  return (
-    ended ?? (stopped === "" ? succeeded + failed + cancelled === trials : Object.keys(open).length === 0)
-  );
 }
 
 const PAGE_SWEEPS_MAX = 200;

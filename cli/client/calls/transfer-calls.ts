@@ -13,8 +13,6 @@ import type { DownloadOptions, JobDownload } from "./file-calls.ts";
 
 /* The calls that move bytes on a stream to a transfer process. They are loaded only when they are used. */
 
-const FILES_MAX_BEFORE_FORMAT_7 = 1_000_000;
-
 /** One try, with the current daemon. Throws `BrokenCall` if another may succeed. */
 export async function putTree(
   connection: Connection,
@@ -30,7 +28,7 @@ export async function putTree(
 ): Promise<UploadedTree> {
   const fileCount = files.reduce((count, { type }) => count + Number(type !== "directory"), 0);
   if (fileCount > TREE_FILES_MAX) throw new ApiError("INVALID_ARGUMENT", describeTooMany(folder, "files"));
-  return sendTree(connection, { isPrivate, isCode, onTarget, fileCount }, onProgress, (stream, options) =>
+  return sendTree(connection, { isPrivate, isCode, onTarget }, onProgress, (stream, options) =>
     uploadTree(stream, folder, files, { ...options, cacheFolder }),
   );
 }
@@ -48,12 +46,7 @@ export function putItems(
 
 async function sendTree(
   connection: Connection,
-  {
-    isPrivate = false,
-    isCode = false,
-    onTarget,
-    fileCount = 0,
-  }: PutTreeOptions & { readonly fileCount?: number },
+  { isPrivate = false, isCode = false, onTarget }: PutTreeOptions,
   onProgress: (progress: PutProgress) => void,
   upload: (stream: TransferStream, options: UploadOptions) => Promise<void>,
 ): Promise<UploadedTree> {
@@ -66,30 +59,18 @@ async function sendTree(
     progress.wireBytes += wireBytes;
     onProgress({ ...progress });
   };
-  for await (const {
-    grant,
-    stored,
-    blake3,
-    zstd,
-    filesMax,
-    freeBytes,
-    replicatedBytes,
-  } of connection.stream<PutTreeOutput__Output>((api) => api.putTree({ isPrivate, isCode }), signal)) {
+  for await (const { grant, stored, freeBytes, replicatedBytes } of connection.stream<PutTreeOutput__Output>(
+    (api) => api.putTree({ isPrivate, isCode }),
+    signal,
+  )) {
     if (stored) return { ...stored, tree: true };
     if (replicatedBytes !== undefined) onProgress({ ...progress, replicatedBytes });
     if (!grant) continue;
-    const limit = filesMax || FILES_MAX_BEFORE_FORMAT_7;
-    if (fileCount > limit)
-      throw new ApiError(
-        "FAILED_PRECONDITION",
-        `node ${grant.node} has an older gpumesh, which takes at most ${limit} files: run gpumesh mesh upgrade`,
-      );
     if (freeBytes !== undefined) onTarget?.({ node: grant.node, freeBytes });
     // This client may know the daemon under another address than the mesh does.
     const stream = new TransferStream({ ...grant, address }, { credentials, signal });
     try {
-      const hash = blake3 ? "blake3" : "sha256";
-      await upload(stream, { hash, compresses: isCode && zstd, onStored });
+      await upload(stream, { hash: "blake3", compresses: isCode, onStored });
     } catch (error) {
       signal.throwIfAborted();
       const { name, message } = toFault(error);

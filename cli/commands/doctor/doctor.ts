@@ -3,7 +3,6 @@ import type { Finding } from "../../../model/node/finding.ts";
 import { present, withMesh, type Bind, type Cli, type GlobalOptions } from "../../cli.ts";
 import { EXIT } from "../../exit-code.ts";
 import { visible } from "../../output/visible.ts";
-import { hasErrorCode } from "../../../runtime/errors.ts";
 
 interface DoctorOptions {
   readonly machine?: boolean;
@@ -44,24 +43,7 @@ async function hasContext(cli: Cli, { context }: GlobalOptions): Promise<boolean
 
 async function meshFindings(cli: Cli, options: GlobalOptions): Promise<Diagnosis> {
   try {
-    return await withMesh(
-      cli,
-      options,
-      async (mesh) => {
-        const ofLeader = await mesh.findings().catch((error: unknown) => {
-          if (hasErrorCode(error, "UNIMPLEMENTED")) return null;
-          throw error;
-        });
-        if (ofLeader?.checked.length) return ofLeader;
-        const { examineMesh } = await import("../../../scheduler/explain/examine-mesh.ts");
-        const [status, nodes, voters] = await Promise.all([mesh.status(), mesh.nodes(), mesh.voters()]);
-        return {
-          findings: examineMesh({ status, nodes, voters }),
-          checked: ["voters", "nodes", "versions", "idle jobs"],
-        };
-      },
-      TIMEOUTS,
-    );
+    return await withMesh(cli, options, (mesh) => mesh.findings(), TIMEOUTS);
   } catch (error) {
     if (!(error instanceof Error && error.name === "MeshUnreachable")) throw error;
     const [what = "", ...more] = error.message.split("\n");

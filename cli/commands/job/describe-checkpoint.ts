@@ -5,7 +5,7 @@ import { instant, span } from "../../output/times.ts";
 
 const HOLDERS_NAMED_MAX = 8;
 
-/** The rows of `job show` on the job's checkpoint at `now` (Unix ms). An older daemon reports none. */
+/** The rows of `job show` on the job's checkpoint at `now` (Unix ms). */
 export function checkpointFacts(job: Job, now: number): Readonly<Record<string, string>> {
   const { checkpoint } = job;
   if (checkpoint === null) return {};
@@ -40,7 +40,6 @@ function describeOldSaves({ bytes, saveBytes }: NonNullable<Job["checkpoint"]>):
   return `each restore moves ${formatBytes(bytes)}, and one save has ${formatBytes(saveBytes)}: have the program keep fewer`;
 }
 
-/** A leader before 0.5.0 does not count them. */
 function describeCopies(copies: number | undefined): string {
   if (copies === 0) return "unavailable";
   return copies === 1 ? "only one copy" : "replicated";
@@ -69,7 +68,7 @@ export function describeRestart({ attempts, checkpoint }: Job): string {
   const scratch = `attempt ${number} begins from scratch`;
   if (directory === "")
     return `${scratch}, unless the job saves to shared storage; if the program loads its own saves, submit it with --checkpoint DIR`;
-  // An attempt that ended before format 3 has no record of the checkpoint that it restored.
+  // The record of an ended attempt may lack the checkpoint that it restored.
   const isKnown = endedAtMs === 0 || savedAtMs === 0;
   return isKnown ? `${scratch}: no checkpoint of ${directory} was replicated before the attempt started` : "";
 }

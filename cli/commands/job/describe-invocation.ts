@@ -5,7 +5,7 @@ import { shownPath } from "../submit/file-path.ts";
 
 type Invocation = NonNullable<Job["invocation"]>;
 
-/** The rows of `job show` on the job's command. An older daemon reports none. */
+/** The rows of `job show` on the job's command. */
 export function invocationFacts({ invocation, specJson }: Job): Readonly<Record<string, string>> {
   if (invocation === null) return {};
   const { command, resumeArgs, inputsFrom, git } = invocation;

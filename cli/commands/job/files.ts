@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join, posix } from "node:path";
-import { Option, type Command } from "commander";
+import type { Command } from "commander";
 import { defined } from "../../../model/defined.ts";
 import { shellWord } from "../../../model/text/shell-word.ts";
 import type { JobFile, Mesh } from "../../client/client.ts";
@@ -24,7 +24,6 @@ interface FilesFlags {
   readonly node?: string;
   readonly checkpoint?: true;
   /** Only exports use it. */
-  readonly checkpointName?: string;
 }
 
 interface GetFlags extends FilesFlags {
@@ -249,7 +248,6 @@ function withChoice(command: Command): Command {
   return command
     .option("--attempt <number>", "of this attempt (default: the newest)")
     .option("--node <name>", "only of this node")
-    .addOption(new Option("--checkpoint-name <name>").hideHelp())
     .option("--checkpoint", "of the newest replicated checkpoint, also while the job runs");
 }
 
@@ -285,14 +283,10 @@ async function listed(
     );
   const id = await jobNamed(mesh, word);
   const found = await mesh
-    .jobFiles(id, {
-      attempt: attemptOf(options),
-      checkpoint,
-      ...defined({ checkpointName: options.checkpointName }),
-    })
+    .jobFiles(id, { attempt: attemptOf(options), checkpoint })
     .catch(async (error: unknown) => {
       // The mesh refuses to list an array or a sweep, so other jobs need no further call.
-      const isPlain = (node ?? options.attempt ?? options.checkpointName) === undefined;
+      const isPlain = (node ?? options.attempt) === undefined;
       if (!isPlain || !hasErrorCode(error, "FAILED_PRECONDITION", "NOT_FOUND")) throw error;
       const { listMapFiles } = await import("../map/map-files.ts");
       const { listTaskFiles } = await import("./task-files.ts");

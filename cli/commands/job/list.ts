@@ -1,7 +1,5 @@
 import { Option, type Command } from "commander";
 import { collect } from "../../../runtime/repeated-options.ts";
-import { foldCommand, foldText } from "../../../model/text/search.ts";
-import { hasErrorCode } from "../../../runtime/errors.ts";
 import { defined, given } from "../../../model/defined.ts";
 import { jobNumber, print, terminalWidth, withMesh, type Bind, type Cli } from "../../cli.ts";
 import type { Job, JobList, JobsOptions, Mesh } from "../../client/client.ts";
@@ -79,7 +77,7 @@ export function addListCommand(group: Command, bind: Bind, name = "list"): void 
   });
 }
 
-/** Scripts read the columns of piped output, so those stay. They also serve for an older leader, and for very long lists. */
+/** Scripts read the columns of piped output, so those stay. They also serve for very long lists. */
 export async function showJobs(
   { stdout }: Pick<Cli, "stdout">,
   mesh: Mesh,
@@ -128,40 +126,28 @@ async function summarizeJobs(
 ) {
   const byPattern = splitPatterns(filter);
   const needed = byPattern ? Infinity : limit;
-  try {
-    const { jobs, total } = await mesh.searchJobs({
-      states: [...states],
-      limit: Math.min(needed, ROWS_MAX),
-      arrayId: array,
-      filter: byPattern?.filter ?? filter,
-    });
-    const isWhole =
-      jobs.length === Math.min(needed, total) && jobs.every(({ command }) => command !== undefined);
-    if (!isWhole) return null;
-    if (byPattern === null) return { jobs, more: total - jobs.length };
-    return takeFirst(
-      jobs.filter(({ name }) => byPattern.matches(name)),
-      limit,
-    );
-  } catch (error) {
-    if (hasErrorCode(error, "UNIMPLEMENTED")) return null;
-    throw error;
-  }
+  const { jobs, total } = await mesh.searchJobs({
+    states: [...states],
+    limit: Math.min(needed, ROWS_MAX),
+    arrayId: array,
+    filter: byPattern?.filter ?? filter,
+  });
+  if (jobs.length !== Math.min(needed, total)) return null;
+  if (byPattern === null) return { jobs, more: total - jobs.length };
+  return takeFirst(
+    jobs.filter(({ name }) => byPattern.matches(name)),
+    limit,
+  );
 }
 
-/** Older leaders ignore the filter, or a part of it. Then the client reads on, and filters by itself. */
 async function listJobs(mesh: Mesh, asked: JobsOptions): Promise<JobList> {
-  const { limit = Infinity, filter: { users, names, sinceMs = 0, command = "" } = {} } = asked;
   const byPattern = splitPatterns(asked.filter);
-  const passes = (job: Job): boolean =>
-    (users?.includes(job.submittedBy) ?? true) &&
-    (byPattern?.matches(job.name) ?? names?.includes(job.name) ?? true) &&
-    (job.endedAtMs || Infinity) >= sinceMs &&
-    foldCommand(job.invocation?.command ?? "").includes(foldText(command));
-  const list = byPattern ? null : await mesh.jobs(asked);
-  if (list?.jobs.every(passes)) return list;
-  const all = await mesh.jobs({ ...asked, limit: Infinity, ...(byPattern && { filter: byPattern.filter }) });
-  return takeFirst(all.jobs.filter(passes), limit);
+  if (byPattern === null) return mesh.jobs(asked);
+  const { jobs } = await mesh.jobs({ ...asked, limit: Infinity, filter: byPattern.filter });
+  return takeFirst(
+    jobs.filter(({ name }) => byPattern.matches(name)),
+    asked.limit ?? Infinity,
+  );
 }
 
 function takeFirst<Row>(jobs: readonly Row[], limit: number) {

@@ -59,7 +59,8 @@ export function addRemoveCommand(group: Command, bind: Bind): void {
       });
       const user =
         options.user ?? (ids.length === 0 && (await startsWithOwn(cli, options, mesh, found)) ? "me" : "all");
-      const chosen = user === "all" ? found : ofUser(found, user === "me" ? mesh.user : user);
+      const name = user === "me" ? mesh.user : user;
+      const chosen = user === "all" ? found : found.filter((job) => job.user === name);
       if (options.user === undefined && chosen.length < found.length) {
         const others = describeJobs(
           mesh,
@@ -119,26 +120,17 @@ async function ask(cli: Cli, mesh: Mesh, jobs: readonly number[], whose: string)
 
 /** Scripts get all jobs, as they always did, unless the mesh would refuse that. */
 async function startsWithOwn(cli: Cli, { yes }: RemoveFlags, mesh: Mesh, found: EndedJobs): Promise<boolean> {
-  if (found.every(({ user }) => user === mesh.user || user === "")) return false;
+  if (found.every(({ user }) => user === mesh.user)) return false;
   requireOwnProcess(cli);
   if (yes !== true && "isTTY" in cli.stdin && cli.stdin.isTTY === true) return true;
   const { ownJobsOnly, role } = await mesh.status();
   return ownJobsOnly === true && role === "contributor";
 }
 
-function ofUser(jobs: EndedJobs, name: string): EndedJobs {
-  if (jobs.some(({ user }) => user === ""))
-    throw new CliError(
-      "--user: the leader runs an older gpumesh. To upgrade: gpumesh mesh upgrade",
-      EXIT.failed,
-    );
-  return jobs.filter(({ user }) => user === name);
-}
-
 /** Such as `5 jobs (3 of ann, 2 of bob)`; without names if all are the caller's. */
 function describeJobs(mesh: Mesh, jobs: EndedJobs): string {
   const all = jobs.length === 1 ? "1 job" : `${jobs.length} jobs`;
-  if (jobs.every(({ user }) => user === mesh.user || user === "")) return all;
+  if (jobs.every(({ user }) => user === mesh.user)) return all;
   const counts = [...Map.groupBy(jobs, ({ user }) => user)].map(
     ([user, { length }]) => `${length} of ${user}`,
   );

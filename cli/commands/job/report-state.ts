@@ -73,7 +73,7 @@ export async function reportStateChanges(
         const ending = `attempt ${number} was ${outcome}: ${reason}`;
         if (outcome === "preempted" || outcome === "moved") noteOnce(`job ${jobId}: ${ending}`);
         told = job.reason;
-        // Newer leaders begin each reason with that ending.
+        // The leader begins each reason with that ending.
         note(cli, `job ${jobId} waits: ${job.reason.replace(`${ending}; `, "")}`);
       }, WAIT_TOLD_AFTER_MS);
     }

@@ -46,13 +46,14 @@ export async function storeItems(
   }
 
   const size = names.reduce((sum, name) => sum + name.length + 1, estimatePackedBytes(files));
-  const put = (await mesh.takesCodeTrees()) ? "putItems" : "putContent";
   const progress = new Progress(cli, "uploading the items", size);
   let before = 0;
-  return mesh[put](content, ({ bytes }) => {
-    progress.add(bytes - before);
-    before = bytes;
-  }).finally(() => progress.end());
+  return mesh
+    .putItems(content, ({ bytes }) => {
+      progress.add(bytes - before);
+      before = bytes;
+    })
+    .finally(() => progress.end());
 }
 
 function describeFile(folder: string, path: string): FolderFile {

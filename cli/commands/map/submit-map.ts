@@ -173,11 +173,6 @@ function submit(cli: Cli, mesh: Mesh, job: JobDocument, options?: SubmitOptions)
 }
 
 function refuse(cli: Cli, flags: MapFlags, faults: readonly Fault[]): Promise<number> {
-  if (faults.some(({ path }) => path === "array"))
-    throw new CliError(
-      "some nodes run an older gpumesh that does not support map. To upgrade them: gpumesh mesh upgrade",
-      EXIT.failed,
-    );
   return printFaults(cli, flags, { jobId: 0, faults: faultsOfOptions(faults, flags) });
 }
 

@@ -6,7 +6,6 @@ import { note, print, withMesh, type Cli, type GlobalOptions } from "../../cli.t
 import type { Mesh } from "../../client/client.ts";
 import { EXIT, exitCodeOfJob } from "../../exit-code.ts";
 import { readJobFile } from "../submit/read-job-file.ts";
-import { sendToAnyFormat } from "./older-mesh.ts";
 import { prepareScript, submitScript, whereOutputIs } from "./submit-script.ts";
 
 /** `sbatch [OPTIONS] [SCRIPT [ARGUMENTS]]` */
@@ -49,7 +48,7 @@ async function readScript(cli: Cli, words: readonly string[]): Promise<BatchScri
 
 export async function testOnly(cli: Cli, mesh: Mesh, script: BatchScript): Promise<number> {
   const { jobFile } = await prepareScript(cli, mesh, script, { upload: false });
-  const { faults } = await sendToAnyFormat(cli, mesh, jobFile, (file) => mesh.plan(file));
+  const { faults } = await mesh.plan(jobFile);
   if (faults.length > 0) throw errorOfFaults(faults, script.options);
   note(cli, `The job would be accepted in partition ${script.options.text("partition")}.`);
   return EXIT.ok;

@@ -25,7 +25,6 @@ import { ownSecrets } from "../submit/own-secrets.ts";
 import type { Submission } from "../submit/prepare-files.ts";
 import { withSettings } from "../submit/settings.ts";
 import { prepareSubmission } from "../submit/submission.ts";
-import { sendToAnyFormat } from "./older-mesh.ts";
 import { commandsOf, requestFolder, warnOfOwnCopies } from "./script-folder.ts";
 import { noteWarnings } from "../submit/print-faults.ts";
 import { uploadAndSubmit } from "../submit/upload-last.ts";
@@ -47,9 +46,7 @@ export async function submitScript(
   flags: SubmitFlags = {},
 ): Promise<{ readonly jobId: number; readonly isInPlace: boolean }> {
   const { jobFile, isInPlace, ...attached } = await prepareScript(cli, mesh, script, flags);
-  const submitted = await sendToAnyFormat(cli, mesh, jobFile, (file) =>
-    uploadAndSubmit(mesh, file, attached),
-  );
+  const submitted = await uploadAndSubmit(mesh, jobFile, attached);
   noteWarnings(cli, submitted);
   if (submitted.kind === "faults") throw errorOfFaults(submitted.faults, script.options);
   return { jobId: submitted.jobId, isInPlace };

@@ -15,7 +15,6 @@ import { withOptions } from "./over-file.ts";
 import { readPipeline } from "./pipeline-files.ts";
 import { filePreparer, type Submission } from "./prepare-files.ts";
 import { noteWarnings, printFaults, printFileFaults } from "./print-faults.ts";
-import { submitWithRegionFallback } from "./older-mesh-region.ts";
 import {
   addFiles,
   FILE_HELP,
@@ -120,9 +119,7 @@ async function submitOne(cli: Cli, typed: GlobalOptions & SubmitFlags, path: str
     const { jobFile, ...prepared } = await filePreparer(cli, mesh, options)(asked);
     const { array } = options;
     const choice = { ...prepared, ...(array === undefined ? {} : { array }) };
-    const submitted = await submitWithRegionFallback(cli, jobFile, (one) =>
-      uploadAndSubmit(mesh, one, choice),
-    );
+    const submitted = await uploadAndSubmit(mesh, jobFile, choice);
     noteWarnings(cli, submitted);
     if (submitted.kind === "faults") {
       return printFaults(cli, options, { jobId: 0, faults: submitted.faults });

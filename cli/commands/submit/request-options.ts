@@ -45,7 +45,6 @@ export async function withRequest(job: Entries, flags: RequestFlags): Promise<En
     replaced.map((path) => `${path}=null`),
   );
   const environmentVariables = leaveOut(job["environmentVariables"], flags.secret ?? []);
-  // An older mesh knows only the long names.
   return withLongNames({
     ...cleared,
     ...typed,

@@ -1,7 +1,6 @@
 import { expect, it } from "vitest";
 import type { Cli } from "../../cli.ts";
 import { withCallerValues, type CommonFlags } from "./common-options.ts";
-import { submitWithRegionFallback } from "./older-mesh-region.ts";
 import { parseStorage } from "./storage-options.ts";
 
 const aws = { AWS_ACCESS_KEY_ID: "ann", AWS_ENDPOINT_URL: "http://store", AWS_DEFAULT_REGION: "fr-par" };
@@ -50,18 +49,4 @@ it.each([
   ["nfs://s/e,options=vers=4.2,nconnect=8", { url: "nfs://s/e", options: "vers=4.2,nconnect=8" }],
 ])("%s keeps its commas", (word, fields) => {
   expect(parseStorage(word, "--volume")).toEqual(fields);
-});
-
-it("an older mesh gets the job without the shell's region", async () => {
-  const resumeFrom = { url: "s3://b", region: "typed" };
-  const job = JSON.stringify({ export: { url: "s3://b", region: "fr-par" }, resumeFrom });
-  const sentLast = async (found: string) => {
-    const faults = [{ path: "export.region", found, allowed: "" }];
-    const refuse = (file: string) => Promise.resolve({ kind: "faults", faults, file });
-    return (await submitWithRegionFallback({ environment: aws }, job, refuse)).file;
-  };
-  expect(await sentLast("an unknown property")).toBe(
-    JSON.stringify({ export: { url: "s3://b" }, resumeFrom }),
-  );
-  expect(await sentLast('"fr-par"')).toBe(job);
 });

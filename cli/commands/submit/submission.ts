@@ -19,7 +19,6 @@ import {
 } from "./environment/python-environment.ts";
 import { environmentToUpload, findJobCode, prepareEnvironment } from "./environment/upload-environment.ts";
 import type { JobFlags } from "./job-options.ts";
-import { submitWithRegionFallback } from "./older-mesh-region.ts";
 import { ownSecrets } from "./own-secrets.ts";
 import { withSettings } from "./settings.ts";
 import { prepareData } from "./code/send-data.ts";
@@ -120,9 +119,7 @@ export async function submitPrepared(
 ): ReturnType<Mesh["submit"]> {
   const jobFile = await withJobNumbers(mesh, await withActivation(cli, text, attached));
   const options = { ...attached, secrets: await ownSecrets(cli, jobFile) };
-  const submitted = await submitWithRegionFallback(cli, jobFile, (file) =>
-    uploadAndSubmit(mesh, file, options),
-  );
+  const submitted = await uploadAndSubmit(mesh, jobFile, options);
   noteWarnings(cli, submitted);
   return submitted;
 }

@@ -4,10 +4,6 @@ import { RUN_OPTIONS } from "./run-options.ts";
 import { placeInSettings } from "./settings.ts";
 
 const COMMAND = "the command";
-const OLDER_MESH = {
-  found: "a mesh with an older gpumesh",
-  allowed: "this option once all nodes are upgraded",
-};
 
 /** The option of `run`, `map` and `shell` that makes each property of a native job file. */
 const OPTIONS: ReadonlyMap<string, string> = new Map(
@@ -49,9 +45,6 @@ export function faultsOfOptions(faults: readonly Fault[], typed: object): readon
     const text = texts.get(
       option?.slice(2).replaceAll(/-(\w)/g, (_, letter: string) => letter.toUpperCase()) ?? "",
     );
-    // Options make only properties, and forms of them, that this version knows.
-    if (option !== undefined && (found === "an unknown property" || allowed.startsWith("an object with")))
-      return { fault: { path: option, ...OLDER_MESH }, isTyped: true };
     // One option makes two properties: `--nodes 2:4`.
     const range = `--nodes ${String(texts.get("nodes"))}`;
     const fault = {

@@ -32,8 +32,7 @@ export function addBestCommand(group: Command, bind: Bind): void {
         .default("last"),
     )
     .addOption(new Option("--minimize", "the lowest value is the best").conflicts("maximize"))
-    .option("--maximize", "the highest value is the best (the default for another metric)")
-    .addOption(new Option("--least").implies({ minimize: true }).hideHelp());
+    .option("--maximize", "the highest value is the best (the default for another metric)");
   bind<BestFlags>(command, async (cli, options, [word]) => {
     const typed = options.metric === undefined ? undefined : parseMetric(options.metric);
     const goal = options.minimize ? "minimize" : options.maximize && "maximize";

@@ -10,7 +10,6 @@ import { noteWarnings, printFaults } from "../submit/print-faults.ts";
 import { faultsOfOptions } from "../submit/typed-options.ts";
 import { nameInFile, optionFor, type TypedSweep } from "./parameter-options.ts";
 import { leaveSweep, noteSweepEnvironment } from "./submitted.ts";
-import { submitWithRegionFallback } from "../submit/older-mesh-region.ts";
 import { waitForSweep } from "./wait.ts";
 import { withJobNumbersInSweep } from "../submit/after-names.ts";
 import { uploadAndCreateSweep } from "../submit/upload-last.ts";
@@ -35,9 +34,7 @@ export async function runSweep(
     job: JSON.parse(await withActivation(cli, JSON.stringify(numbered), attached)) as unknown,
   });
   const secrets = await ownSecrets(cli, JSON.stringify(job));
-  const submitted = await submitWithRegionFallback(cli, file, (sweep) =>
-    uploadAndCreateSweep(mesh, sweep, { ...attached, secrets }),
-  );
+  const submitted = await uploadAndCreateSweep(mesh, file, { ...attached, secrets });
   noteWarnings(cli, submitted);
   if (submitted.kind === "faults") {
     const faults = submitted.faults.flatMap((fault) => asTyped(fault, options));

@@ -13,7 +13,6 @@ import { noteWarnings, printFaults } from "../submit/print-faults.ts";
 import { type SubmitFlags } from "../submit/file-options.ts";
 import { findTypedSecrets, withOptions } from "../submit/over-file.ts";
 import { filePreparer } from "../submit/prepare-files.ts";
-import { submitWithRegionFallback } from "../submit/older-mesh-region.ts";
 import { withoutParameterVariables } from "./parameter-options.ts";
 import { leaveSweep, noteSweepEnvironment } from "./submitted.ts";
 import { withJobNumbersInSweep } from "../submit/after-names.ts";
@@ -38,9 +37,7 @@ export async function submitSweepFile(
     const makeRequestId = options.again
       ? undefined
       : (stored: SweepOptions) => fingerprint(file + values.join("\n"), stored);
-    const submitted = await submitWithRegionFallback(cli, file, (sweep) =>
-      uploadAndCreateSweep(mesh, sweep, attached, makeRequestId),
-    );
+    const submitted = await uploadAndCreateSweep(mesh, file, attached, makeRequestId);
     noteWarnings(cli, submitted);
     if (submitted.kind === "faults") return printFaults(cli, options, { jobId: 0, faults: submitted.faults });
     noteOddLetter(cli, path, text);

@@ -177,7 +177,6 @@ describe("gpumesh sweep", () => {
       trials: [{ figure: 0.2 }, { figure: 0.3 }],
       leftOut: [{ jobId: 12 }, { jobId: 13, reason: lost }],
     });
-    expect((await gpumesh(...best.slice(0, -1), "--least")).stdout).toBe(stdout);
     expect(await gpumesh("sweep", "best", "9", "--metric", "(")).toMatchObject({ exitCode: 2 });
     expect((await gpumesh(...best.with(4, "loss"))).stdout).toBe(stdout);
     expect((await gpumesh("sweep", "best", "9")).stderr).toContain("sweep 9 has no metric");

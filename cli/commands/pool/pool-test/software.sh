@@ -6,13 +6,7 @@ uname -srm
 answer host "\"$(echo "$GPUMESH_HOST_LIST" | cut -d, -f$((GPUMESH_NODE_INDEX + 1)))\""
 if grep -qs ACTIVE /sys/class/infiniband/*/ports/*/state; then answer rdma true; fi
 
-# Older daemons provide no gpumesh-node.
-for node in gpumesh-node /opt/gpumesh/current/bin/node; do
-  if "$node" --version 2>/dev/null; then
-    answer nodeJs "\"$node\""
-    break
-  fi
-done
+if gpumesh-node --version 2>/dev/null; then answer nodeJs '"gpumesh-node"'; fi
 
 for python in python3 python; do
   if "$python" -c 'import ctypes, multiprocessing, sys; sys.exit(sys.version_info < (3, 6))' 2>/dev/null; then

@@ -2,7 +2,6 @@ import { existsSync } from "node:fs";
 import { chmod, mkdtemp, rmdir, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { note, type Cli } from "../../../cli.ts";
-import { ApiError } from "../../../client/api-error.ts";
 import type { Mesh } from "../../../client/client.ts";
 
 /** The limit of one FindFolder call. */
@@ -24,13 +23,7 @@ interface Candidates {
 }
 
 export async function findCandidates(mesh: Mesh, { pools }: JobNodes): Promise<Candidates> {
-  const lists = await Promise.all([mesh.pools(), mesh.nodes()]).catch((error: unknown) => {
-    // A daemon that is too old for these calls takes no upload either.
-    if (error instanceof ApiError && error.code === "UNIMPLEMENTED") return null;
-    throw error;
-  });
-  if (lists === null) return { names: [], unknown: null };
-  const [allPools, allNodes] = lists;
+  const [allPools, allNodes] = await Promise.all([mesh.pools(), mesh.nodes()]);
   const nodes = allNodes.filter(({ pool }) => pools.includes(pool));
   const [unknown = null] = [
     ...allPools

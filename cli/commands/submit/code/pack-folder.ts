@@ -12,34 +12,18 @@ const BLOCK_BYTES = 512;
 /** For links and folders. The real time of a folder changes with each ignored file in it. */
 const FIXED_TIME = new Date("2000-01-01T00:00:00Z");
 
-export interface PackOptions {
-  /** Every user may read the files, whatever they may do here. */
-  readonly readableByAll?: boolean;
-}
-
 /** The files as a tar file. The same files always give the same bytes. */
-export function packFolder(
-  folder: string,
-  files: readonly FolderFile[],
-  { readableByAll = false }: PackOptions = {},
-): AsyncIterable<Uint8Array> {
+export function packFolder(folder: string, files: readonly FolderFile[]): AsyncIterable<Uint8Array> {
   const archive = pack();
-  const modeOf = (mode: number): number =>
-    readableByAll ? ((mode & 0o100) === 0 ? 0o644 : 0o755) : mode & 0o777;
-  fill(archive, folder, files, modeOf).catch((error: unknown) =>
+  fill(archive, folder, files).catch((error: unknown) =>
     archive.destroy(error instanceof Error ? error : new Error(String(error))),
   );
   return archive as AsyncIterable<Uint8Array>;
 }
 
-async function fill(
-  archive: Pack,
-  folder: string,
-  files: readonly FolderFile[],
-  modeOf: (mode: number) => number,
-): Promise<void> {
+async function fill(archive: Pack, folder: string, files: readonly FolderFile[]): Promise<void> {
   for (const { type, path, mode, target = "" } of files) {
-    const header = { type, name: path, mode: modeOf(mode) };
+    const header = { type, name: path, mode: mode & 0o777 };
     if (type !== "file") {
       await new Promise<void>((resolve, reject) => {
         archive.entry({ ...header, mtime: FIXED_TIME, linkname: target }, "", (error) =>

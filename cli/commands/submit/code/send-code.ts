@@ -10,7 +10,7 @@ import { shellWord } from "../../../../model/text/shell-word.ts";
 import { PendingUpload } from "../pending-upload.ts";
 import { lacksFileList } from "../resume-from.ts";
 import { locatePath } from "../../../../model/job/locate-path.ts";
-import { requireUploadedSave } from "./legacy/require-uploaded-save.ts";
+import { requireUploadedSave } from "./require-uploaded-save.ts";
 
 const GIB_MAX = 1;
 export const BYTES_MAX = GIB_MAX * 1024 ** 3;
@@ -40,7 +40,6 @@ export async function prepareCode(
   { checkpoint, resumeFrom, followLinks, named, environment, without, data }: CodeRequest,
 ): Promise<PendingUpload> {
   requireOwnProcess(cli);
-  const { storeFolder } = await import("./legacy/store-tar.ts");
   const { describeIgnored } = await import("./ignored-folders.ts");
   const { listWithProgress, storeTree } = await import("./store-folder.ts");
   const listing = listWithProgress(cli, folder, {
@@ -57,9 +56,7 @@ export async function prepareCode(
   if (savesInCopy && resumeFrom !== undefined && (await lacksFileList(mesh, resumeFrom)))
     requireUploadedSave(folder, checkpoint, files);
   return new PendingUpload(() => async () => {
-    const { content, amount, sent } = (await mesh.takesCodeTrees())
-      ? await storeTree(cli, mesh, folder, listing, { isCode: true })
-      : await storeFolder(cli, mesh, folder, listing);
+    const { content, amount, sent } = await storeTree(cli, mesh, folder, listing, { isCode: true });
     note(
       cli,
       `the job runs on a copy of ${folder} (${amount}): ${sent ?? "nothing has changed since it was last sent"}`,

@@ -8,7 +8,7 @@ import { Progress } from "../../../output/progress.ts";
 import { StatusLine } from "../../../output/status-line.ts";
 import { filesOfFolder, type Listing, type ListOptions } from "./files-of-folder.ts";
 
-export interface StoredFolder {
+interface StoredFolder {
   readonly content: StoredContent;
   readonly fileCount: number;
   /** Such as `2 files, 11 bytes`. */
@@ -45,14 +45,8 @@ export async function storeTree(
     note(cli, `warning: ${sizes}. Unless it has the rest already, press Ctrl-C and free some space`);
   };
   try {
-    return await upload(
-      cli,
-      mesh,
-      folder,
-      listing,
-      (bytes) => bytes,
-      (onProgress) =>
-        mesh.putTree(folder, listing.files, { isPrivate, isCode, cacheFolder, onProgress, onTarget }),
+    return await upload(cli, mesh, folder, listing, (onProgress) =>
+      mesh.putTree(folder, listing.files, { isPrivate, isCode, cacheFolder, onProgress, onTarget }),
     );
   } catch (error) {
     if (!(error instanceof Error && error.name === "UnreadableFile")) throw error;
@@ -62,12 +56,11 @@ export async function storeTree(
 }
 
 /** Shows the progress of `put`, and sums it up. */
-export async function upload(
+async function upload(
   cli: Cli,
   mesh: Pick<Mesh, "nodes">,
   folder: string,
   { files, bytes, warnings }: Listing,
-  toFileBytes: (uploaded: number) => number,
   put: (onProgress: (progress: PutProgress) => void) => Promise<StoredContent>,
 ): Promise<StoredFolder> {
   for (const warning of warnings) note(cli, `warning: ${warning}`);
@@ -80,7 +73,7 @@ export async function upload(
       replication ??= new StatusLine(cli);
       return replication.update(() => `replicating ${folder}: ${formatBytes(replicatedBytes)} so far`);
     }
-    const step = toFileBytes(now.bytes) - toFileBytes(before.bytes);
+    const step = now.bytes - before.bytes;
     if (now.sentBytes > before.sentBytes) progress.add(step);
     else progress.skip(step);
     before = now;
@@ -98,9 +91,6 @@ export async function upload(
     content,
     fileCount,
     amount: `${fileCount} ${fileCount === 1 ? "file" : "files"}, ${formatBytes(bytes)}`,
-    sent:
-      (before.wireBytes ?? before.sentBytes) === 0
-        ? null
-        : `sent ${formatBytes(toFileBytes(before.sentBytes))}`,
+    sent: (before.wireBytes ?? before.sentBytes) === 0 ? null : `sent ${formatBytes(before.sentBytes)}`,
   };
 }

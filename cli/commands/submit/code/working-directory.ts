@@ -120,12 +120,6 @@ export async function findWorkingDirectory(
 ): Promise<WorkingDirectory> {
   checkDataPaths(cli, request);
   const [data] = request.data;
-  // Both came with one format. An older leader would only call the path malformed.
-  if (data !== undefined && !(await mesh.takesCodeTrees()))
-    throw new CliError(
-      `cannot put data at the relative path ${data.path}: some nodes run an older gpumesh. Upgrade them first: gpumesh mesh upgrade`,
-      EXIT.failed,
-    );
   const defaults = await readDefaults(mesh, request.nodes);
   const shared = request.shared ?? defaults["shared"] === true;
   const exports = request.exports ?? Boolean(defaults["export"]);

@@ -83,7 +83,7 @@ async function whyUnknown(mesh: Mesh, { pools }: JobNodes): Promise<string | nul
     : `pool ${unknown.name} has no machine yet, so gpumesh cannot check that the environment exists on its nodes`;
 }
 
-/** Says whether a submitted job got the environment. A mesh with older daemons leaves it out. */
+/** Says so if a submitted job got the environment. The mesh leaves it out for a job with a container or a setup. */
 export async function noteEnvironment(
   cli: Cli,
   mesh: Mesh,
@@ -96,7 +96,6 @@ export async function noteEnvironment(
   if (job === null) return;
   if ("pythonEnvironment" in (JSON.parse(job.specJson) as JobSpec))
     note(cli, `the job uses ${describe(sent)}`);
-  else warn(cli, sent, "some nodes have an older gpumesh");
 }
 
 function warn(cli: Cli, environment: PythonEnvironment, why: string): void {

@@ -46,11 +46,6 @@ export async function prepareEnvironment(
   pythonEnvironment: PythonEnvironment,
   code: JobCode | null,
 ): Promise<Pick<SubmitOptions, "pythonEnvironment" | "uploadedEnvironment">> {
-  if (!(await mesh.takesTrees()))
-    throw new CliError(
-      "--upload-env: some nodes have an older gpumesh: run gpumesh mesh upgrade, or use --setup",
-      EXIT.failed,
-    );
   const { storeTree } = await import("../code/store-folder.ts");
   const plan = planUpload(pythonEnvironment, code);
   const folders = [];

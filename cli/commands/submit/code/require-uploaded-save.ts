@@ -1,10 +1,10 @@
 import { globSync, statSync } from "node:fs";
 import { join, relative } from "node:path";
-import { mayBeSave, WEIGHTS, withoutStep } from "../../../../../transfer/save-names.ts";
-import { CliError, EXIT } from "../../../../exit-code.ts";
-import type { FolderFile } from "../files-of-folder.ts";
+import { mayBeSave, WEIGHTS, withoutStep } from "../../../../transfer/save-names.ts";
+import { CliError, EXIT } from "../../../exit-code.ts";
+import type { FolderFile } from "./files-of-folder.ts";
 
-/** A node cannot check the upload of a resume if the earlier job has not reported its files, as before format 9. So the local folder decides. */
+/** A node cannot check the upload of a resume if the earlier job has not reported its files. So the local folder decides. */
 export function requireUploadedSave(folder: string, checkpoint: string, files: readonly FolderFile[]): void {
   const uploaded = new Set(files.filter(({ type }) => type !== "directory").map(({ path }) => path));
   const saves = globSync("**", { cwd: join(folder, checkpoint), withFileTypes: true })

@@ -1,13 +1,13 @@
 import { createHash } from "node:crypto";
 import { once } from "node:events";
 import type { ClientDuplexStream } from "@grpc/grpc-js";
-import type { Content__Output } from "../../../../proto/gen/gpumesh/v1/Content.ts";
-import type { PutContentInput } from "../../../../proto/gen/gpumesh/v1/PutContentInput.ts";
-import type { PutContentOutput__Output } from "../../../../proto/gen/gpumesh/v1/PutContentOutput.ts";
-import { chunksOf } from "../../../../proto/content-chunks.ts";
-import { BrokenCall } from "../../broken-call.ts";
-import type { Connection } from "../../connection.ts";
-import type { PutProgress } from "../content-calls.ts";
+import type { Content__Output } from "../../../proto/gen/gpumesh/v1/Content.ts";
+import type { PutContentInput } from "../../../proto/gen/gpumesh/v1/PutContentInput.ts";
+import type { PutContentOutput__Output } from "../../../proto/gen/gpumesh/v1/PutContentOutput.ts";
+import { chunksOf } from "../../../proto/content-chunks.ts";
+import { BrokenCall } from "../broken-call.ts";
+import type { Connection } from "../connection.ts";
+import type { PutProgress } from "./content-calls.ts";
 
 /** Chunks that were read, and that the daemon has not answered yet. */
 const CHUNKS_AHEAD_MAX = 32;
