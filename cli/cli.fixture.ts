@@ -55,6 +55,10 @@ export class TestBench {
     if (this.#mesh === null) throw new Error("begin first");
     this.#server = await serve(this.#mesh, {
       ListPools: (_, reply) => reply(null, { pools: [] }),
+      ListNodes: (_, reply) => reply(null, { nodes: [{ name: "n", pool: "default", state: "ready" }] }),
+      FindFolder: (_, reply) => reply(null, { lacking: [] }),
+      DryRun: (_, reply) => reply(null, { jobs: [] }),
+      PutTree: (call) => void call.write({ stored: { id: "copy" } }),
       ...handlers,
     });
     writeContext(this.folder, this.#mesh, [this.#server.address]);

@@ -66,14 +66,10 @@ it("gives a token with a lower role none of its operator's rights over stored wo
   await expect(scene.call("ResubmitSweep", { sweepId: jobId + 1 })).rejects.toThrow("root privileges");
 });
 
-it("holds such a token to its role in a mesh of format 5, or refuses it", async () => {
-  const scene = await open(REDUCED, { format: 5 });
+it("holds the jobs of such a token to its role", async () => {
+  const scene = await open(REDUCED);
   await scene.call("SubmitJob", { jobFile: JSON.stringify({ name: "new", ...scene.job }) });
   expect(await scene.readNewest()).toMatchObject({ confined: true, account: { name: "olga" } });
-  await expect(scene.call("CreateSweep", { sweepFile: sweepFile(scene.job) })).rejects.toThrow(
-    "upgrade them first",
-  );
-  await expect(scene.call("ChangeJob", { jobId: 4, action: "hold" })).rejects.toThrow("upgrade them first");
 });
 
 it("exports neither another user's job, nor with another workspace's secret", async () => {
@@ -84,11 +80,6 @@ it("exports neither another user's job, nor with another workspace's secret", as
     export: { url: "s3://models", user: "lab", secret: "theirs" },
   };
   await expect(scene.call("ExportJob", own)).rejects.toThrow("only to workspace vision");
-});
-
-it("adds no export while an older voter would not know it", async () => {
-  const scene = await open("an operator", { format: 5 });
-  await expect(scene.call("ExportJob", { jobId: 3 })).rejects.toThrow("upgrade them first");
 });
 
 it("lets a token with a lower role repeat a job with secrets, but not change the copy", async () => {

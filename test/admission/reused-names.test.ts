@@ -26,10 +26,10 @@ function callWith(certificatePem: string, fields: object = {}): never {
 }
 
 /** The user ada had credentials from `init`, was removed, and is a reader now. */
-async function meshWithReusedName(format: number) {
+async function meshWithReusedName() {
   const mesh = await makeMesh(MESH_ID);
   const store = await storeOfMesh(mesh.authority);
-  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format } });
+  await propose(store, { kind: "registerNode", at: NOW, facts: machine("one") });
   const revoked = (await mesh.issue("client", "ada")).certificatePem;
   const ada = () => ({ at: NOW, requestId: randomUUID(), name: "ada", by: "admin" });
   await propose(store, { kind: "setPerson", ...ada() });
@@ -41,14 +41,13 @@ async function meshWithReusedName(format: number) {
   return { context: contextOf(store, { directory }), revoked, daemon };
 }
 
-it("revoked credentials stay revoked when their name is used again, from format 8", async () => {
-  const [old, mesh] = [await meshWithReusedName(7), await meshWithReusedName(8)];
-  expect(authenticate(old.context, callWith(old.revoked)).role).toBe("reader");
+it("revoked credentials stay revoked when their name is used again", async () => {
+  const mesh = await meshWithReusedName();
   expect(() => authenticate(mesh.context, callWith(mesh.revoked))).toThrow("ada has no access");
 });
 
 it("credentials and join give working credentials for a name that is used again", async () => {
-  const { context, daemon } = await meshWithReusedName(8);
+  const { context, daemon } = await meshWithReusedName();
   const { requestPem } = await createKeyAndRequest("ada");
   const request = { name: "ada", certificateRequest: requestPem };
   const { certificate = "" } = await new Promise<IssueToUserReply>((resolve, reject) => {
@@ -63,7 +62,7 @@ it("credentials and join give working credentials for a name that is used again"
 });
 
 it("the new user's calls pass through another daemon, which forwards no number", async () => {
-  const { context, daemon } = await meshWithReusedName(8);
+  const { context, daemon } = await meshWithReusedName();
   const metadata = forwardedFor({ name: "ada", credential: { kind: "user" } });
   expect(authenticate(context, callWith(daemon, { metadata })).role).toBe("reader");
 });

@@ -15,7 +15,6 @@ export interface Row {
   /** The ways that have no such job, although their form could describe it. */
   readonly notBy?: RegExp;
   readonly uploadsEnvironment?: true;
-  readonly format?: number;
 }
 
 const CONFINED = ["contributor", "one workspace", "workspace operator"] as const;

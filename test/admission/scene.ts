@@ -33,7 +33,6 @@ import { fromJson } from "../../proto/json.ts";
 import { parseJobFile } from "../../jobfile/parse-job-file.ts";
 import { toJobSpec } from "../../jobfile/to-job-spec.ts";
 import type { Command, SubmitJob } from "../../model/command.ts";
-import { FORMAT, supports } from "../../model/format.ts";
 import { jobId, type JobId } from "../../model/ids.ts";
 import type { JobSpec } from "../../model/job/job.ts";
 import type { Credential } from "../../model/users/principal.ts";
@@ -82,7 +81,7 @@ export class Scene {
 
   static async open(caller: Caller, row: Row): Promise<Scene> {
     const scene = new Scene(await storeOfMesh(authority), caller, row);
-    await scene.#addPools(row.format ?? FORMAT);
+    await scene.#addPools();
     await scene.#addUsers();
     await scene.storeJob({ command: "x", workspace: "speech" }, { submittedBy: "other" });
     await scene.storeJob(
@@ -198,7 +197,7 @@ export class Scene {
     return propose(this.store, { at: NOW, requestId: this.#nextId(), by: "root", ...command } as Command);
   }
 
-  async #addPools(format: number): Promise<void> {
+  async #addPools(): Promise<void> {
     for (const node of ["two", "three"])
       await this.commit({ kind: "admitNode", node, tokenId: "t1", secretHash: hashSecret(SECRET) });
     for (const facts of [
@@ -206,8 +205,7 @@ export class Scene {
       machine("two"),
       { ...machine("three"), pool: "strict", architecture: "arm64" },
     ])
-      await this.commit({ kind: "registerNode", facts: { ...facts, format } });
-    if (!supports({ format }, "poolRules")) return;
+      await this.commit({ kind: "registerNode", facts });
     const files = { default: "cloudIdentity: true", strict: "limits: {time: 1h, priority: normal}" };
     for (const [pool, poolFile] of Object.entries(files))
       await setPool(this.#context(), { requestId: this.#nextId(), pool, poolFile }, admin("root"));

@@ -88,11 +88,10 @@ it.each<[string, Partial<MeshPicture>, string, RegExp]>([
 });
 
 it("prints what to type, and exits by the worst finding", async () => {
-  await bench.serve({
-    GetMesh: (_, reply) => reply(null, {}),
-    ListNodes: (_, reply) => reply(null, { nodes: with1({ state: "unhealthy", reason: "\u001B[2Jfull" }) }),
-    ListVoters: (_, reply) => reply(null, { members: named("n1", "n2", "n3") }),
-  });
+  const findings = [
+    ...examineMesh({ ...good, nodes: with1({ state: "unhealthy", reason: "\u001B[2Jfull" }) }),
+  ];
+  await bench.serve({ ListFindings: (_, reply) => reply(null, { findings, checked: ["nodes"] }) });
   const ran = await bench.run(["doctor"]);
   expect(ran).toMatchObject({ exitCode: 1, stderr: "" });
   expect(ran.stdout).toBe(

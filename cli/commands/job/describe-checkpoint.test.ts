@@ -3,7 +3,6 @@ import { TestBench } from "../../cli.fixture.ts";
 import type { Job } from "../../client/client.ts";
 import { attempt, job } from "../../client/test-mesh.fixture.ts";
 import { checkpointFacts, describeRestart } from "./describe-checkpoint.ts";
-import { listWarnings } from "./warnings.ts";
 
 const bench = new TestBench();
 beforeEach(() => bench.begin());
@@ -30,7 +29,7 @@ it.each([
   expect(describeRestart(shown)).toMatch(text);
 });
 
-it("says nothing of a restart if no rank ran before, or if an older daemon answers", () => {
+it("says nothing of a restart if no rank ran before, or if the job has no checkpoint", () => {
   const attempts = [attempt({ startedAtMs: 0 }), attempt({ number: 2 })];
   expect(describeRestart({ ...restarted({}), attempts })).toBe("");
   expect(describeRestart({ ...restarted({}), checkpoint: null })).toBe("");
@@ -47,11 +46,13 @@ it("gives the age, size and holders of a checkpoint beside a later problem", () 
   });
   const { checkpoint } = checkpointFacts(shown, 91_000);
   expect(checkpoint).toMatch(/^out, snapshot taken 1m30s ago .*GB, only one copy on b; unreachable: a$/);
-  expect(listWarnings(shown)).toEqual(["disk full"]);
 });
 
 it("run prints each restart and each problem once", async () => {
-  const states = ["disk full", "", "disk full", "never quiet"].map((problem) => restarted({ problem }));
+  const states = ["disk full", "", "disk full", "never quiet"].map((warning) => ({
+    ...restarted({}),
+    warning,
+  }));
   const ended = { ...restarted({}), state: "succeeded" };
   await bench.serve({
     SubmitJob: (_, reply) => reply(null, { jobId: 7, faults: [] }),

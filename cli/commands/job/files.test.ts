@@ -185,11 +185,6 @@ it("a daemon relays the files of a node that this machine cannot reach", async (
   expect([(await get()).exitCode, text("31"), grants]).toEqual([0, "x", 2]);
 });
 
-it("--checkpoint does not take an older daemon's other files for a checkpoint", async () => {
-  await serve([{ node: "n1", path: "code/half.pt" }]);
-  expect((await get("--checkpoint")).stderr).toContain("too old to list checkpoints");
-});
-
 it("fetches the other files, and names each one that cannot be written", async () => {
   const long = "x".repeat(300);
   const reads = await serve([

@@ -155,9 +155,8 @@ describe("gpumesh job wait, run and cancel", () => {
   });
 
   it.each(["job wait 7", "run train"])("%s prints each warning once", async (line) => {
-    const checkpoint = { problem: "mixed\nlocked" } as NonNullable<Job["checkpoint"]>;
     await bench.serve({
-      ...endedJob(job({ state: "succeeded", checkpoint }), {}),
+      ...endedJob(job({ state: "succeeded", warning: "mixed\nlocked" }), {}),
       SubmitJob: (_, reply) => reply(null, { jobId: 7, faults: [] }),
     });
     const { stderr } = await gpumesh(...line.split(" "));

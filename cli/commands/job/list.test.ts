@@ -5,13 +5,21 @@ import type { Mesh } from "../../client/client.ts";
 import { job } from "../../client/test-mesh.fixture.ts";
 import { showJobs } from "./list.ts";
 
+const allows = (words: readonly string[] | undefined, word: string): boolean =>
+  !words?.length || words.includes(word);
+
 const bench = new TestBench();
 beforeEach(async () => {
   await bench.begin();
   const jobs = ["fit", "score", "plot"].map((name, nth) =>
     job({ id: 3 - nth, name, submittedBy: `u${nth}` }),
   );
-  await bench.serve({ ListJobs: (_, reply) => reply(null, { jobs }) });
+  await bench.serve({
+    ListJobs: ({ request: { filter } }, reply) =>
+      reply(null, {
+        jobs: jobs.filter((one) => allows(filter?.names, one.name) && allows(filter?.users, one.submittedBy)),
+      }),
+  });
 });
 afterEach(() => bench.end());
 

@@ -30,14 +30,6 @@ it("takes no second job for a command", async () => {
     expect(await rerun(words)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("after --") });
 });
 
-it("fails with an older daemon, which would run the job unchanged", async () => {
-  await bench.serve({ ResubmitJob: (_, reply) => reply(null, { jobId: 8 }) });
-  expect(await rerun("--env A=1")).toMatchObject({
-    stdout: "",
-    stderr: expect.stringContaining("mesh upgrade"),
-  });
-});
-
 it("puts the new job's number into the advice for the jobs that --cancel cancels too", async () => {
   await bench.serve({
     GetJob: (_, reply) => reply(null, { id: 7, state: "running", specJson: "{}" }),

@@ -69,10 +69,6 @@ describe("a job with a working directory of its own", () => {
     await bench.serve({
       ListPools: (_, reply) => reply(null, { pools: [{ name: "default" }] }),
       ListNodes: (_, reply) => reply(null, { nodes: [] }),
-      PutContent: (call) =>
-        void call.on("data", ({ complete }: { complete?: boolean }) =>
-          call.write(complete === true ? { stored: { id: "copy" } } : { wanted: false }),
-        ),
       SubmitJob: (_, reply) => reply(null, { jobId: 12 + submits++, faults: [] }),
       GetJob: (_, reply) => reply(null, ended),
       WatchJob: (call) => void call.write(ended),

@@ -33,10 +33,6 @@ beforeEach(async () => {
         lacking: nodes.filter((node) => !mesh.sees(path, node)),
         account: { name: "trainer", uid: 4_321 },
       }),
-    PutContent: (call) =>
-      void call.on("data", ({ complete }: { complete?: boolean }) =>
-        call.write(complete === true ? { stored: { id: "copy" } } : { wanted: false }),
-      ),
     GetJob: (_, reply) =>
       reply(null, { ...job({ specJson: JSON.stringify(mesh.spec) }), checkpoint: { directory: "out" } }),
     ListJobs: (_, reply) => reply(null, { jobs: [job({ id: 7, name: "prepare" })] }),
@@ -145,10 +141,6 @@ describe("the active environment", () => {
   it("is not assumed on machines that do not exist yet", async () => {
     mesh.pool = { name: "default", plan: { provider: "azure" } };
     expect(await run("python")).toContain("pool default has no machine yet");
-  });
-
-  it("gives a warning if an older mesh has dropped it", async () => {
-    expect(await run("python")).toContain("some nodes have an older gpumesh");
   });
 });
 

@@ -19,12 +19,7 @@ beforeEach(async () => {
   mesh = { codeId: "copy", sweep: { id: 9, ended: false }, isStopped: false };
   await bench.serve({
     ListPools: (_, reply) => reply(null, { pools: [{ name: "default" }] }),
-    ListNodes: (_, reply) => reply(null, { nodes: [{ name: "n", pool: "default", state: "ready" }] }),
-    FindFolder: (_, reply) => reply(null, { lacking: [] }),
-    PutContent: (call) =>
-      void call.on("data", ({ complete }: { complete?: boolean }) =>
-        call.write(complete === true ? { stored: { id: mesh.codeId } } : { wanted: false }),
-      ),
+    PutTree: (call) => void call.write({ stored: { id: mesh.codeId } }),
     CreateSweep: ({ request }, reply) => {
       sent = request;
       reply(null, { jobId: 9 });
@@ -95,11 +90,6 @@ describe("gpumesh run --param", () => {
   it("gives each trial its own copy and checkpoint, although the nodes share the folder", async () => {
     expect((await run("--param x=1 --checkpoint out ls")).stderr).toContain("the command has no {x}");
     expect([sent.code?.id, JSON.parse(sent.sweepFile).job.checkpoint]).toEqual(["copy", "out"]);
-  });
-
-  it("stops a sweep whose code an older daemon has dropped", async () => {
-    mesh.sweep = { id: 9 };
-    expect([(await run("--param x=1 ls")).exitCode, mesh.isStopped]).toEqual([1, true]);
   });
 
   it("stops the sweep at Ctrl-C", async () => {

@@ -1,14 +1,13 @@
 import { expect, it } from "vitest";
-import { FORMAT } from "../../../model/format.ts";
 import { TestCluster, testExit } from "../../../state/testing/cluster.fixture.ts";
 import { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import { contextOf } from "../api.fixture.ts";
 import { serveOwnJob } from "./own-job.ts";
 
 /** A job of alice that runs on n1. */
-async function running({ format = FORMAT, isMoved = false } = {}) {
+async function running({ isMoved = false } = {}) {
   const cluster = new TestCluster();
-  cluster.register("n1", { format });
+  cluster.register("n1");
   const job = cluster.submit();
   cluster.run(job, "n1");
   if (isMoved) {
@@ -66,9 +65,8 @@ it.each([
   [{}, "n2", "has ended"],
   [{ token: "another" }, "n1", "wrong token"],
   [{ action: "release" }, "n1", "action must be"],
-  [{ action: "requeue" }, "n1", "upgrade them first"],
 ])("refuses %j from %s: %s", async (changes, caller, why) => {
-  const { call } = await running({ format: 2 });
+  const { call } = await running();
   await expect(call("cancel", changes, caller)).rejects.toThrow(why);
   expect((await call("get")).state).toBe("running");
 });

@@ -24,10 +24,12 @@ const jobs = [
 async function serveJobs(): Promise<readonly number[]> {
   const cancelled: number[] = [];
   const handlers: Partial<ApiHandlers> = {
-    ListJobs: ({ request: { states, cursor, limit } }, reply) => {
-      const fitting = jobs.filter(
-        ({ id, state }) => (cursor === 0 || id < cursor) && (states.length === 0 || states.includes(state)),
-      );
+    ListJobs: ({ request: { states, cursor, limit, filter } }, reply) => {
+      const fitting = jobs
+        .filter(
+          ({ id, state }) => (cursor === 0 || id < cursor) && (states.length === 0 || states.includes(state)),
+        )
+        .filter(({ submittedBy }) => !filter?.users.length || filter.users.includes(submittedBy));
       const page = fitting.slice(0, limit);
       const more = fitting.length - page.length;
       reply(null, { jobs: page, more, cursor: more === 0 ? 0 : (page.at(-1)?.id ?? 0) });
