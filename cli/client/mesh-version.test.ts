@@ -1,3 +1,5 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
 import type { ApiHandlers } from "../../proto/gen/gpumesh/v1/Api.ts";
 import { TestBench } from "../cli.fixture.ts";
@@ -34,7 +36,7 @@ it.each([
   const calls = await serveVersion(version);
   const { exitCode, stderr } = await bench.run(line.split(" "));
   expect(stderr).toBe(
-    `gpumesh: the mesh runs gpumesh ${version}, and this client needs 0.8.0 or later. For the steps to upgrade the mesh: gpumesh mesh upgrade\n`,
+    `gpumesh: the mesh runs gpumesh ${version}, and this client needs 0.8.0 or later. For the steps to upgrade the mesh: gpumesh mesh upgrade gpumesh-VERSION-linux-x64.tar.gz\n`,
   );
   expect([exitCode, new Set(calls)]).toEqual([1, new Set(["GetMesh"])]);
 });
@@ -49,7 +51,11 @@ it.each(["status", "node list"])("`%s` shows a mesh that is too old", async (lin
 
 it("`mesh upgrade` prints the steps for a mesh that is too old", async () => {
   await serveVersion("0.7.0");
-  expect((await bench.run(["mesh", "upgrade"])).stderr).toContain("STEPS");
+  const archive = join(bench.folder, "gpumesh-0.9.0-linux-x64.tar.gz");
+  writeFileSync(archive, "");
+  expect((await bench.run(["mesh", "upgrade", archive])).stderr).toContain(
+    "Stop the daemon on every machine",
+  );
 });
 
 it("takes a backup of a mesh that is too old", async () => {

@@ -17,6 +17,6 @@ export function checkLeaderVersion(version: string): void {
   if (!/^0\.[1-7]\./.test(version)) return;
   throw new ApiError(
     "UNIMPLEMENTED",
-    `the mesh runs gpumesh ${version}, and this client needs 0.8.0 or later. For the steps to upgrade the mesh: gpumesh mesh upgrade`,
+    `the mesh runs gpumesh ${version}, and this client needs 0.8.0 or later. For the steps to upgrade the mesh: gpumesh mesh upgrade gpumesh-VERSION-linux-x64.tar.gz`,
   );
 }

@@ -34,6 +34,8 @@ describe("a fault in the value of an option", () => {
   ];
   it.each(cases)("names the option: %s %s", async (command, option, value) => {
     await bench.serve({
+      ListNodes: (_, reply) =>
+        reply(null, { nodes: ["default", "a b"].map((pool) => ({ name: "n", pool })) }),
       SubmitJob: ({ request }, reply) => {
         const parsed = parseJobFile(request.jobFile);
         reply(null, { jobId: 0, faults: parsed.kind === "faults" ? [...parsed.faults] : [] });
