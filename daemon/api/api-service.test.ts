@@ -3,6 +3,8 @@ import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { ApiClient } from "../../proto/gen/gpumesh/v1/Api.ts";
 import type { Job__Output } from "../../proto/gen/gpumesh/v1/Job.ts";
 import type { SubmitJobReply__Output } from "../../proto/gen/gpumesh/v1/SubmitJobReply.ts";
+import { WHY_OUTDATED } from "../../model/format.ts";
+import { forwardedFor } from "./middleware/forward.ts";
 import { jobId } from "../../model/ids.ts";
 import type { Member } from "../mesh/members/directory.ts";
 import { makeMesh } from "../mesh/tls/listener.fixture.ts";
@@ -28,10 +30,8 @@ function getJob(api: ApiClient, id: number): Promise<Job__Output> {
   return reply((done) => api.getJob({ jobId: id }, done));
 }
 
-function forwardedFor(user: string): grpc.Metadata {
-  const metadata = new grpc.Metadata();
-  metadata.set("gpumesh-forwarded-for", user);
-  return metadata;
+function forAdmin(name: string): grpc.Metadata {
+  return forwardedFor({ name, credential: { kind: "admin" } });
 }
 
 /** What a watch has shown: the job's states in order, and how the watch ended (if it has). */
@@ -98,7 +98,7 @@ describe("a call", () => {
       reply((done) => api.noteCheckpoint({ jobId: 1, stepJson: JSON.stringify(step) }, metadata, done));
     const refused = { code: grpc.status.PERMISSION_DENIED };
     await expect(note(alice)).rejects.toMatchObject(refused);
-    await expect(note(node, forwardedFor("alice"))).rejects.toMatchObject(refused);
+    await expect(note(node, forAdmin("alice"))).rejects.toMatchObject(refused);
     await expect(note(node)).rejects.toMatchObject({ code: grpc.status.NOT_FOUND });
   });
 
@@ -150,14 +150,22 @@ describe("a call", () => {
     const address = await daemons.start({ name: "one", store });
     const client = await daemons.client(address);
     const denied = { code: grpc.status.PERMISSION_DENIED };
-    await expect(submit(client, forwardedFor("root"))).rejects.toMatchObject(denied);
-    const seen = watch(client, 1, forwardedFor("root"));
+    await expect(submit(client, forAdmin("root"))).rejects.toMatchObject(denied);
+    const seen = watch(client, 1, forAdmin("root"));
     await until(() => seen.status !== null);
     expect(seen.status?.code).toBe(grpc.status.PERMISSION_DENIED);
     expect(store.view().jobs.size).toBe(0);
     const daemon = await daemons.client(address, "daemon", "two");
-    await submit(daemon, forwardedFor("bob"));
+    await submit(daemon, forAdmin("bob"));
     expect(store.view().jobs.get(jobId(1))?.submittedBy).toBe("bob");
+  });
+
+  it("tells a daemon to upgrade that forwards a call without the user's credential", async () => {
+    const daemon = await daemons.client(await daemons.start({ name: "one", store }), "daemon", "two");
+    const metadata = forAdmin("bob");
+    metadata.remove("gpumesh-forwarded-credential");
+    await expect(submit(daemon, metadata)).rejects.toThrow(WHY_OUTDATED);
+    expect(store.view().jobs.size).toBe(0);
   });
 
   it("still ends with its status when the answer quotes a huge text", async () => {

@@ -8,7 +8,7 @@ export type Identity = {
   readonly meshId: string;
   readonly role: Role;
   readonly name: string;
-  /** The number of the node that the certificate was issued to; absent for users, and for nodes of older meshes. */
+  /** The number of the node that the certificate was issued to; absent for users, and in the stored certificates of some nodes. */
   readonly member?: number;
   /** The number of the user that the certificate was issued to; absent for clients that were given no role. */
   readonly person?: number;

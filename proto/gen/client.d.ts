@@ -90,8 +90,7 @@ interface ChangeJobRequest__Output {
    */
   'requestId': (string);
   /**
-   * `hold`, `release`, `update`, `requeue`, or `requeueHold` for a requeue and a hold in one step. `edit` is an `update`
-   * that an older leader refuses, where it would leave out `at_once`, `variables` and `after`.
+   * `hold`, `release`, `update`, `requeue`, or `requeueHold` for a requeue and a hold in one step. `edit` is the same as `update`.
    */
   'action': (string);
   /**
@@ -335,7 +334,7 @@ interface Attempt__Output {
    */
   'networkWarning'?: (string);
   /**
-   * Absent if its GPUs were hardly idle, for an attempt of an older version, and for all but the newest 20.
+   * Absent if its GPUs were hardly idle, for an attempt whose record lacks it, and for all but the newest 20.
    */
   'idle'?: (IdleTimes__Output | null);
   '_networkWarning'?: "networkWarning";
@@ -771,7 +770,7 @@ interface Job__Output {
    */
   'filesAtRisk'?: (string);
   /**
-   * Absent for a job that has not run, or ran under an older version.
+   * Absent for a job that has not run, or whose record lacks it.
    */
   'goodput'?: (Goodput__Output | null);
   /**
@@ -858,7 +857,7 @@ interface ListFindingsReply__Output {
    */
   'more': (number);
   /**
-   * The subjects that were checked. Empty before format 4.
+   * The subjects that were checked.
    */
   'checked': (string)[];
 }
@@ -1193,16 +1192,13 @@ interface Mesh__Output {
    */
   'idleCpuJobs': (IdleJob__Output)[];
   /**
-   * Whether users and workspaces are isolated from each other; absent from an older leader.
+   * Whether users and workspaces are isolated from each other.
    */
   'userIsolation'?: (boolean);
   /**
    * The number of users and API tokens that may submit jobs, but have no rights on the machines.
    */
   'confinedUsers'?: (number);
-  /**
-   * Absent from an older leader.
-   */
   'gpuActivity'?: (GpuActivity__Output | null);
   /**
    * Contributors may change only their own jobs and data sets; absent if they may change all.
@@ -1453,7 +1449,7 @@ interface Node__Output {
   'exactSlotsUsed'?: (number);
   'rdmaPorts': (RdmaPort__Output)[];
   /**
-   * Whether the daemon is root and may mount; absent for an older one.
+   * Whether the daemon is root and may mount.
    */
   'canMount'?: (boolean);
   /**
@@ -1737,11 +1733,11 @@ interface PoolPlan {
    */
   'scratch'?: (string);
   /**
-   * Azure: the name of an availability set in the VMs' resource group. Not for spot VMs. From format 4 on.
+   * Azure: the name of an availability set in the VMs' resource group. Not for spot VMs.
    */
   'availabilitySet'?: (string);
   /**
-   * From format 5 on, as the next two. By default the same as price_per_hour.
+   * By default the same as price_per_hour.
    */
   'spotPricePerHour'?: (number | string);
   /**
@@ -1753,7 +1749,7 @@ interface PoolPlan {
    */
   'choices'?: (PoolChoices | null);
   /**
-   * A new machine powers off after so long without a leader; 0 for never. From format 6 on.
+   * A new machine powers off after so long without a leader; 0 for never.
    */
   'powerOffAfterSeconds'?: (number);
   '_provider'?: "provider";
@@ -1843,11 +1839,11 @@ interface PoolPlan__Output {
    */
   'scratch'?: (string);
   /**
-   * Azure: the name of an availability set in the VMs' resource group. Not for spot VMs. From format 4 on.
+   * Azure: the name of an availability set in the VMs' resource group. Not for spot VMs.
    */
   'availabilitySet'?: (string);
   /**
-   * From format 5 on, as the next two. By default the same as price_per_hour.
+   * By default the same as price_per_hour.
    */
   'spotPricePerHour'?: (number);
   /**
@@ -1859,7 +1855,7 @@ interface PoolPlan__Output {
    */
   'choices'?: (PoolChoices__Output | null);
   /**
-   * A new machine powers off after so long without a leader; 0 for never. From format 6 on.
+   * A new machine powers off after so long without a leader; 0 for never.
    */
   'powerOffAfterSeconds'?: (number);
   '_provider'?: "provider";
@@ -1940,7 +1936,7 @@ interface CreateJoinTokenReply__Output {
    */
   'joinLine': (string);
   /**
-   * The token as the mesh keeps it. Leaders of older versions send none, and ignore pool, spot, uses and node.
+   * The token as the mesh keeps it.
    */
   'kept': (KeptJoinToken__Output | null);
 }
@@ -2862,7 +2858,7 @@ interface ContentCalls {
    * @param open gives the content from its beginning; called again after a broken connection
    */
   putContent(open: () => AsyncIterable<Uint8Array>, onProgress?: (progress: PutProgress) => void): Promise<Content__Output>;
-  /** The same as a tree, for `SubmitOptions.items` in a mesh that `takesCodeTrees`. */
+  /** The same as a tree, for `SubmitOptions.items`. */
   putItems(open: () => AsyncIterable<Uint8Array>, onProgress?: (progress: PutProgress) => void): Promise<UploadedTree>;
   /** The space that artifacts take, and those that lack a copy. */
   storage(): Promise<Storage__Output>;
@@ -3224,7 +3220,7 @@ interface PoolFileOptions {
   readonly requestId?: string;
   /** Hears of defaults that the pool's nodes cannot meet. */
   readonly onWarning?: (warning: string) => void;
-  /** Hears which settings have changed. It is not called if the leader does not say, as before 0.8.0. */
+  /** Hears which settings have changed. */
   readonly onChanges?: (changes: readonly SettingChange[]) => void;
 }
 interface PoolCalls {
@@ -3289,10 +3285,6 @@ interface DataCalls {
     readonly requestId?: string;
   }): Promise<void>;
   dataSets(): Promise<readonly DataSet__Output[]>;
-  /** False while some node is too old for `putTree`. */
-  takesTrees(): Promise<boolean>;
-  /** The same for a tree as a job's code. */
-  takesCodeTrees(): Promise<boolean>;
 }
 interface EndedJobsOptions {
   /** Jobs, arrays and sweeps. Rejects if one of them has not ended. Default: all ended jobs. */
@@ -3314,7 +3306,7 @@ interface RemovalCalls {
   leftovers(node: string): Promise<Leftovers__Output>;
   /** The ended jobs whose details and files are still there, with the members of arrays and the trials of sweeps. */
   endedJobs(options?: EndedJobsOptions): Promise<readonly number[]>;
-  /** The same, with the user of each. That is empty if the leader is too old to say. */
+  /** The same, with the user of each. */
   endedJobsByUser(options?: EndedJobsOptions): Promise<readonly {
     readonly id: number;
     readonly user: string;
@@ -3397,7 +3389,7 @@ interface SubmitOptions {
   readonly items?: Items__Output;
 }
 interface RerunOptions {
-  /** Resumes from the checkpoint that was kept for this attempt, instead of the newest. Needs a leader of 0.8.0. */
+  /** Resumes from the checkpoint that was kept for this attempt, instead of the newest. */
   readonly attempt?: number;
   readonly requestId?: string;
   /** Start from the last checkpoint of the earlier job, which has ended, and with its paths. */
@@ -3442,10 +3434,7 @@ interface SubmitCalls {
   submitAll(jobs: readonly (Omit<SubmitOptions, "array"> & {
     readonly jobFile: string;
   })[]): Promise<readonly SubmittedTogether[]>;
-  /**
-   * Checks a request before its files are uploaded. Rejects as the request would, or has the faults of each job. A leader that is
-   * too old for this finds none.
-   */
+  /** Checks a request before its files are uploaded. Rejects as the request would, or has the faults of each job. */
   dryRun(request: DryRunRequest): Promise<readonly (readonly Fault[])[]>;
   /** Queues a new job like an earlier one, with the same code, secrets and data. */
   rerun(id: number, options?: RerunOptions): Promise<Submitted>;
@@ -3532,7 +3521,7 @@ interface JobsOptions {
   readonly sweep?: number;
   /** Only jobs with this number or a lower one. */
   readonly upTo?: number;
-  /** As in `ListJobsRequest`. Older daemons ignore both. */
+  /** As in `ListJobsRequest`. */
   readonly filter?: {
     readonly users?: string[];
     readonly names?: string[];

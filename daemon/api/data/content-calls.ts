@@ -11,7 +11,7 @@ import { reportStorage } from "../../../scheduler/explain/storage.ts";
 import type { Principal } from "../../../model/users/principal.ts";
 import { Visibility } from "../../../state/visibility.ts";
 
-/** The deletion gate, as daemons before format 5 ask it. They apply the hold themselves. */
+/** The deletion gate for contents alone. The caller applies the hold itself. */
 export async function usedContents(
   context: ApiContext,
   { ids, keeper }: UsedContentsRequest__Output,

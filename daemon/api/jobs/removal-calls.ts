@@ -85,7 +85,7 @@ export async function removeJobs(
   };
 }
 
-/** The deletion gate, as daemons before format 5 ask it. */
+/** The deletion gate for the folders of jobs alone. */
 export async function settledJobs(
   context: ApiContext,
   { jobIds }: SettledJobsRequest__Output,

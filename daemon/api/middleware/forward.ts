@@ -9,6 +9,7 @@ import type {
 import { RETIRED_KEY } from "../../../runtime/certificate-chain.ts";
 import { pump } from "../../../runtime/streams.ts";
 import type { ApiClient } from "../../../proto/gen/gpumesh/v1/Api.ts";
+import { WHY_OUTDATED } from "../../../model/format.ts";
 import { credentialSchema, type Credential, type Subject } from "../../../model/users/principal.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import { saysRemoved } from "../../mesh/members/removed.ts";
@@ -89,10 +90,12 @@ export function forwardedUser(metadata: Metadata): string | null {
   return typeof value === "string" ? value : null;
 }
 
-/** A daemon before format 6 forwards only the name in a certificate. It has refused the logins that it does not know. */
+/** Throws a CallError if the forwarding daemon names none. */
 export function forwardedCredential(metadata: Metadata): Credential {
   const [text] = metadata.get(CREDENTIAL_KEY);
-  return text === undefined ? { kind: "admin" } : credentialSchema.parse(JSON.parse(String(text)));
+  if (text === undefined)
+    throw new CallError(status.FAILED_PRECONDITION, `the daemon that was called: ${WHY_OUTDATED}`);
+  return credentialSchema.parse(JSON.parse(String(text)));
 }
 
 /** The metadata of a call that a daemon makes for a user. */

@@ -1,4 +1,4 @@
-/** The wire's older fields have whole numbers. Parts of slots are rounded up there, and stand in a second field. */
+/** The wire's fields for slots have whole numbers. Parts of slots are rounded up there, and stand in a second field. */
 export function presentSlots(slots: number): { readonly slots: number; readonly exactSlots?: number } {
   return Number.isInteger(slots) ? { slots } : { slots: Math.ceil(slots), exactSlots: slots };
 }

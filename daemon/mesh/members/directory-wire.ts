@@ -28,12 +28,12 @@ export function witnessesOf({ witnesses }: Directory__Output): WitnessSet | unde
   return witnesses ?? undefined;
 }
 
-/** The removed nodes in a directory message; undefined if it comes from an older version. */
+/** The removed nodes in a directory message; undefined if it has no such list. */
 export function removedOf({ removed }: Directory__Output): Removed | undefined {
   return removed ?? undefined;
 }
 
-/** The users in a directory message; undefined if it comes from an older version. */
+/** The users in a directory message; undefined if it has no such list. */
 export function usersOf(directory: Directory__Output): readonly PersonOfMesh[] | undefined {
   return directory.people?.people.map(({ name, number, role, workspace, account, isNameReused }) => ({
     name,

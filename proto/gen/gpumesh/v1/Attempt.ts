@@ -30,7 +30,7 @@ export interface Attempt {
    */
   'networkWarning'?: (string);
   /**
-   * Absent if its GPUs were hardly idle, for an attempt of an older version, and for all but the newest 20.
+   * Absent if its GPUs were hardly idle, for an attempt whose record lacks it, and for all but the newest 20.
    */
   'idle'?: (_gpumesh_v1_IdleTimes | null);
   '_networkWarning'?: "networkWarning";
@@ -62,7 +62,7 @@ export interface Attempt__Output {
    */
   'networkWarning'?: (string);
   /**
-   * Absent if its GPUs were hardly idle, for an attempt of an older version, and for all but the newest 20.
+   * Absent if its GPUs were hardly idle, for an attempt whose record lacks it, and for all but the newest 20.
    */
   'idle'?: (_gpumesh_v1_IdleTimes__Output | null);
   '_networkWarning'?: "networkWarning";

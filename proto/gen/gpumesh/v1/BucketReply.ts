@@ -19,7 +19,7 @@ export interface BucketReply {
    */
   'isPermanent'?: (boolean);
   /**
-   * The name and number that a checkpoint has got in the bucket. Empty from daemons before format 7, which take the order's.
+   * The name and number that a checkpoint has got in the bucket.
    */
   'copy'?: (string);
   'number'?: (number);
@@ -47,7 +47,7 @@ export interface BucketReply__Output {
    */
   'isPermanent': (boolean);
   /**
-   * The name and number that a checkpoint has got in the bucket. Empty from daemons before format 7, which take the order's.
+   * The name and number that a checkpoint has got in the bucket.
    */
   'copy': (string);
   'number': (number);

@@ -13,8 +13,7 @@ export interface ChangeJobRequest {
    */
   'requestId'?: (string);
   /**
-   * `hold`, `release`, `update`, `requeue`, or `requeueHold` for a requeue and a hold in one step. `edit` is an `update`
-   * that an older leader refuses, where it would leave out `at_once`, `variables` and `after`.
+   * `hold`, `release`, `update`, `requeue`, or `requeueHold` for a requeue and a hold in one step. `edit` is the same as `update`.
    */
   'action'?: (string);
   /**
@@ -69,8 +68,7 @@ export interface ChangeJobRequest__Output {
    */
   'requestId': (string);
   /**
-   * `hold`, `release`, `update`, `requeue`, or `requeueHold` for a requeue and a hold in one step. `edit` is an `update`
-   * that an older leader refuses, where it would leave out `at_once`, `variables` and `after`.
+   * `hold`, `release`, `update`, `requeue`, or `requeueHold` for a requeue and a hold in one step. `edit` is the same as `update`.
    */
   'action': (string);
   /**

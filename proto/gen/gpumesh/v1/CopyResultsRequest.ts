@@ -23,7 +23,7 @@ export interface CopyResultsRequest {
    */
   'unchecked'?: (boolean);
   /**
-   * Leave out the files and folders that the job's user cannot read, instead of failing. Format 8.
+   * Leave out the files and folders that the job's user cannot read, instead of failing.
    */
   'skipsUnreadable'?: (boolean);
 }
@@ -49,7 +49,7 @@ export interface CopyResultsRequest__Output {
    */
   'unchecked': (boolean);
   /**
-   * Leave out the files and folders that the job's user cannot read, instead of failing. Format 8.
+   * Leave out the files and folders that the job's user cannot read, instead of failing.
    */
   'skipsUnreadable': (boolean);
 }

@@ -11,7 +11,7 @@ export interface CreateJoinTokenReply {
    */
   'joinLine'?: (string);
   /**
-   * The token as the mesh keeps it. Leaders of older versions send none, and ignore pool, spot, uses and node.
+   * The token as the mesh keeps it.
    */
   'kept'?: (_gpumesh_v1_KeptJoinToken | null);
 }
@@ -24,7 +24,7 @@ export interface CreateJoinTokenReply__Output {
    */
   'joinLine': (string);
   /**
-   * The token as the mesh keeps it. Leaders of older versions send none, and ignore pool, spot, uses and node.
+   * The token as the mesh keeps it.
    */
   'kept': (_gpumesh_v1_KeptJoinToken__Output | null);
 }

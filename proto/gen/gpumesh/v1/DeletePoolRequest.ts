@@ -12,7 +12,7 @@ export interface DeletePoolRequest {
    */
   'atOnce'?: (boolean);
   /**
-   * The pool stays until a new list of its provider has no unrecorded machine either. Ignored before format 6.
+   * The pool stays until a new list of its provider has no unrecorded machine either.
    */
   'awaitsList'?: (boolean);
   '_awaitsList'?: "awaitsList";
@@ -29,7 +29,7 @@ export interface DeletePoolRequest__Output {
    */
   'atOnce': (boolean);
   /**
-   * The pool stays until a new list of its provider has no unrecorded machine either. Ignored before format 6.
+   * The pool stays until a new list of its provider has no unrecorded machine either.
    */
   'awaitsList'?: (boolean);
   '_awaitsList'?: "awaitsList";

@@ -17,9 +17,6 @@ export interface Directory {
    * Nodes that users have removed from the mesh. Their certificates are refused.
    */
   'removed'?: (_gpumesh_v1_RemovedNodes | null);
-  /**
-   * Absent in messages of older versions.
-   */
   'people'?: (_gpumesh_v1_PeopleOfMesh | null);
   /**
    * Identifies the whole list of members. Only in sessions.
@@ -43,9 +40,6 @@ export interface Directory__Output {
    * Nodes that users have removed from the mesh. Their certificates are refused.
    */
   'removed': (_gpumesh_v1_RemovedNodes__Output | null);
-  /**
-   * Absent in messages of older versions.
-   */
   'people': (_gpumesh_v1_PeopleOfMesh__Output | null);
   /**
    * Identifies the whole list of members. Only in sessions.

@@ -41,7 +41,7 @@ export interface DirectoryObservation {
    */
   'hasMaps'?: (boolean);
   /**
-   * The use of the restored files: unread, replaced, none or read; empty if that is not known, and for read before format 8.
+   * The use of the restored files: unread, replaced, none or read; empty if that is not known.
    */
   'restored'?: (string);
   /**
@@ -57,7 +57,7 @@ export interface DirectoryObservation {
    */
   'ending'?: (string);
   /**
-   * Once the ranks have ended, how their savers did: none, exited, unknown, terminated, failed or killed. Empty from older nodes.
+   * Once the ranks have ended, how their savers did: none, exited, unknown, terminated, failed or killed.
    */
   'savers'?: (string);
   /**
@@ -109,7 +109,7 @@ export interface DirectoryObservation__Output {
    */
   'hasMaps': (boolean);
   /**
-   * The use of the restored files: unread, replaced, none or read; empty if that is not known, and for read before format 8.
+   * The use of the restored files: unread, replaced, none or read; empty if that is not known.
    */
   'restored': (string);
   /**
@@ -125,7 +125,7 @@ export interface DirectoryObservation__Output {
    */
   'ending': (string);
   /**
-   * Once the ranks have ended, how their savers did: none, exited, unknown, terminated, failed or killed. Empty from older nodes.
+   * Once the ranks have ended, how their savers did: none, exited, unknown, terminated, failed or killed.
    */
   'savers': (string);
   /**

@@ -8,7 +8,7 @@ export interface FindEndedJobsReply {
    */
   'jobIds'?: (number | string | Long)[];
   /**
-   * The user of each. Older daemons leave it empty.
+   * The user of each.
    */
   'users'?: (string)[];
 }
@@ -19,7 +19,7 @@ export interface FindEndedJobsReply__Output {
    */
   'jobIds': (number)[];
   /**
-   * The user of each. Older daemons leave it empty.
+   * The user of each.
    */
   'users': (string)[];
 }

@@ -13,7 +13,7 @@ export interface FolderBytes {
    */
   'data'?: (Buffer | Uint8Array | string);
   /**
-   * Numbers the messages of a session in each direction, from 1. Before format 3 it is 0, and no session is resumed.
+   * Numbers the messages of a session in each direction, from 1.
    */
   'sequence'?: (number | string | Long);
   /**
@@ -36,7 +36,7 @@ export interface FolderBytes__Output {
    */
   'data': (Buffer);
   /**
-   * Numbers the messages of a session in each direction, from 1. Before format 3 it is 0, and no session is resumed.
+   * Numbers the messages of a session in each direction, from 1.
    */
   'sequence': (number);
   /**

@@ -17,7 +17,7 @@ export interface Hello {
    */
   'parts'?: (_gpumesh_v1_PartStatus)[];
   /**
-   * Only in the first hello. A daemon of an older version leaves it out, and always gets the whole directory.
+   * Only in the first hello.
    */
   'members'?: (_gpumesh_v1_KnownMembers | null);
   /**
@@ -39,7 +39,7 @@ export interface Hello__Output {
    */
   'parts': (_gpumesh_v1_PartStatus__Output)[];
   /**
-   * Only in the first hello. A daemon of an older version leaves it out, and always gets the whole directory.
+   * Only in the first hello.
    */
   'members': (_gpumesh_v1_KnownMembers__Output | null);
   /**

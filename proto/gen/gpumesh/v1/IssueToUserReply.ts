@@ -7,7 +7,7 @@ export interface IssueToUserReply {
    */
   'certificate'?: (string);
   /**
-   * The certificates to trust, in PEM, the newest first. Empty from older daemons.
+   * The certificates to trust, in PEM, the newest first.
    */
   'authorities'?: (string);
 }
@@ -18,7 +18,7 @@ export interface IssueToUserReply__Output {
    */
   'certificate': (string);
   /**
-   * The certificates to trust, in PEM, the newest first. Empty from older daemons.
+   * The certificates to trust, in PEM, the newest first.
    */
   'authorities': (string);
 }

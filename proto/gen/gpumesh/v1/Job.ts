@@ -132,7 +132,7 @@ export interface Job {
    */
   'filesAtRisk'?: (string);
   /**
-   * Absent for a job that has not run, or ran under an older version.
+   * Absent for a job that has not run, or whose record lacks it.
    */
   'goodput'?: (_gpumesh_v1_Goodput | null);
   /**
@@ -293,7 +293,7 @@ export interface Job__Output {
    */
   'filesAtRisk'?: (string);
   /**
-   * Absent for a job that has not run, or ran under an older version.
+   * Absent for a job that has not run, or whose record lacks it.
    */
   'goodput'?: (_gpumesh_v1_Goodput__Output | null);
   /**

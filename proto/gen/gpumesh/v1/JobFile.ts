@@ -15,7 +15,7 @@ export interface JobFile {
    */
   'link'?: (string);
   /**
-   * The permission bits; 0 from daemons before format 3.
+   * The permission bits.
    */
   'mode'?: (number);
 }
@@ -33,7 +33,7 @@ export interface JobFile__Output {
    */
   'link': (string);
   /**
-   * The permission bits; 0 from daemons before format 3.
+   * The permission bits.
    */
   'mode': (number);
 }

@@ -29,7 +29,7 @@ export interface JobFiles {
    */
   'edited'?: (string)[];
   /**
-   * The listed attempt; absent for a checkpoint, and from older daemons.
+   * The listed attempt; absent for a checkpoint.
    */
   'attempt'?: (number);
   /**
@@ -66,7 +66,7 @@ export interface JobFiles__Output {
    */
   'edited': (string)[];
   /**
-   * The listed attempt; absent for a checkpoint, and from older daemons.
+   * The listed attempt; absent for a checkpoint.
    */
   'attempt'?: (number);
   /**

@@ -13,7 +13,7 @@ export interface JoinReply {
   'pool'?: (string);
   'spot'?: (boolean);
   /**
-   * The certificates to trust, in PEM, the newest first. Empty from older daemons.
+   * The certificates to trust, in PEM, the newest first.
    */
   'authorities'?: (string);
 }
@@ -29,7 +29,7 @@ export interface JoinReply__Output {
   'pool': (string);
   'spot': (boolean);
   /**
-   * The certificates to trust, in PEM, the newest first. Empty from older daemons.
+   * The certificates to trust, in PEM, the newest first.
    */
   'authorities': (string);
 }

@@ -8,7 +8,7 @@ export interface ListDataSetsReply {
    */
   'dataSets'?: (_gpumesh_v1_DataSet)[];
   /**
-   * All nodes can read a data set from PutTree.
+   * Always set: all nodes can read a data set from PutTree.
    */
   'takesTrees'?: (boolean);
   /**
@@ -23,7 +23,7 @@ export interface ListDataSetsReply__Output {
    */
   'dataSets': (_gpumesh_v1_DataSet__Output)[];
   /**
-   * All nodes can read a data set from PutTree.
+   * Always set: all nodes can read a data set from PutTree.
    */
   'takesTrees': (boolean);
   /**

@@ -12,7 +12,7 @@ export interface ListFindingsReply {
    */
   'more'?: (number);
   /**
-   * The subjects that were checked. Empty before format 4.
+   * The subjects that were checked.
    */
   'checked'?: (string)[];
 }
@@ -27,7 +27,7 @@ export interface ListFindingsReply__Output {
    */
   'more': (number);
   /**
-   * The subjects that were checked. Empty before format 4.
+   * The subjects that were checked.
    */
   'checked': (string)[];
 }

@@ -24,9 +24,6 @@ export interface ListJobsRequest {
    * The cursor of the previous reply, for the next page; 0 for the first page.
    */
   'cursor'?: (number | string | Long);
-  /**
-   * Older daemons ignore this and `fold`.
-   */
   'filter'?: (_gpumesh_v1_JobFilter | null);
   /**
    * With `array_id`: tasks that never had nodes and differ only in their index are listed as one, see
@@ -59,9 +56,6 @@ export interface ListJobsRequest__Output {
    * The cursor of the previous reply, for the next page; 0 for the first page.
    */
   'cursor': (number);
-  /**
-   * Older daemons ignore this and `fold`.
-   */
   'filter'?: (_gpumesh_v1_JobFilter__Output | null);
   /**
    * With `array_id`: tasks that never had nodes and differ only in their index are listed as one, see

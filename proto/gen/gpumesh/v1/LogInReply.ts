@@ -13,7 +13,7 @@ export interface LogInReply {
    */
   'addresses'?: (string)[];
   /**
-   * The certificates to trust, in PEM, the newest first. Empty from older daemons.
+   * The certificates to trust, in PEM, the newest first.
    */
   'authorities'?: (string);
 }
@@ -30,7 +30,7 @@ export interface LogInReply__Output {
    */
   'addresses': (string)[];
   /**
-   * The certificates to trust, in PEM, the newest first. Empty from older daemons.
+   * The certificates to trust, in PEM, the newest first.
    */
   'authorities': (string);
 }

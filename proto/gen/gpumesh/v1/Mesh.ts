@@ -45,16 +45,13 @@ export interface Mesh {
    */
   'idleCpuJobs'?: (_gpumesh_v1_IdleJob)[];
   /**
-   * Whether users and workspaces are isolated from each other; absent from an older leader.
+   * Whether users and workspaces are isolated from each other.
    */
   'userIsolation'?: (boolean);
   /**
    * The number of users and API tokens that may submit jobs, but have no rights on the machines.
    */
   'confinedUsers'?: (number);
-  /**
-   * Absent from an older leader.
-   */
   'gpuActivity'?: (_gpumesh_v1_GpuActivity | null);
   /**
    * Contributors may change only their own jobs and data sets; absent if they may change all.
@@ -108,16 +105,13 @@ export interface Mesh__Output {
    */
   'idleCpuJobs': (_gpumesh_v1_IdleJob__Output)[];
   /**
-   * Whether users and workspaces are isolated from each other; absent from an older leader.
+   * Whether users and workspaces are isolated from each other.
    */
   'userIsolation'?: (boolean);
   /**
    * The number of users and API tokens that may submit jobs, but have no rights on the machines.
    */
   'confinedUsers'?: (number);
-  /**
-   * Absent from an older leader.
-   */
   'gpuActivity'?: (_gpumesh_v1_GpuActivity__Output | null);
   /**
    * Contributors may change only their own jobs and data sets; absent if they may change all.

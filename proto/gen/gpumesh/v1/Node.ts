@@ -79,7 +79,7 @@ export interface Node {
   'exactSlotsUsed'?: (number | string);
   'rdmaPorts'?: (_gpumesh_v1_RdmaPort)[];
   /**
-   * Whether the daemon is root and may mount; absent for an older one.
+   * Whether the daemon is root and may mount.
    */
   'canMount'?: (boolean);
   /**
@@ -159,7 +159,7 @@ export interface Node__Output {
   'exactSlotsUsed'?: (number);
   'rdmaPorts': (_gpumesh_v1_RdmaPort__Output)[];
   /**
-   * Whether the daemon is root and may mount; absent for an older one.
+   * Whether the daemon is root and may mount.
    */
   'canMount'?: (boolean);
   /**

@@ -20,8 +20,8 @@ export interface PartActivity {
    */
   'rankFailed'?: (boolean);
   /**
-   * Whether the attempt was told to stop and its savers on this node have ended; before format 9, the ranks that
-   * mpirun has started there. The other processes wait for the other nodes.
+   * Whether the attempt was told to stop and its savers on this node have ended.
+   * The other processes wait for the other nodes.
    */
   'ranksEnded'?: (boolean);
   /**
@@ -64,8 +64,8 @@ export interface PartActivity__Output {
    */
   'rankFailed': (boolean);
   /**
-   * Whether the attempt was told to stop and its savers on this node have ended; before format 9, the ranks that
-   * mpirun has started there. The other processes wait for the other nodes.
+   * Whether the attempt was told to stop and its savers on this node have ended.
+   * The other processes wait for the other nodes.
    */
   'ranksEnded': (boolean);
   /**

@@ -239,14 +239,14 @@ export interface PeerClient extends grpc.Client {
   decideDeletion(argument: _gpumesh_v1_DecideDeletionRequest, callback: grpc.requestCallback<_gpumesh_v1_DecideDeletionReply__Output>): grpc.ClientUnaryCall;
   
   /**
-   * Has the called daemon connect to other daemons' ports. From format 4 on.
+   * Has the called daemon connect to other daemons' ports.
    */
   Dial(argument: _gpumesh_v1_DialRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_DialReply__Output>): grpc.ClientUnaryCall;
   Dial(argument: _gpumesh_v1_DialRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_DialReply__Output>): grpc.ClientUnaryCall;
   Dial(argument: _gpumesh_v1_DialRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_DialReply__Output>): grpc.ClientUnaryCall;
   Dial(argument: _gpumesh_v1_DialRequest, callback: grpc.requestCallback<_gpumesh_v1_DialReply__Output>): grpc.ClientUnaryCall;
   /**
-   * Has the called daemon connect to other daemons' ports. From format 4 on.
+   * Has the called daemon connect to other daemons' ports.
    */
   dial(argument: _gpumesh_v1_DialRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_DialReply__Output>): grpc.ClientUnaryCall;
   dial(argument: _gpumesh_v1_DialRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_DialReply__Output>): grpc.ClientUnaryCall;
@@ -506,12 +506,12 @@ export interface PeerClient extends grpc.Client {
   placeArtifact(argument: _gpumesh_v1_PlaceArtifactRequest, callback: grpc.requestCallback<_gpumesh_v1_PlaceArtifactReply__Output>): grpc.ClientUnaryCall;
   
   /**
-   * Ends once the called node has it. UNAVAILABLE means that it has yielded to other transfers. From 0.6.0 on.
+   * Ends once the called node has it. UNAVAILABLE means that it has yielded to other transfers.
    */
   Prefetch(argument: _gpumesh_v1_PrefetchRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_PrefetchProgress__Output>;
   Prefetch(argument: _gpumesh_v1_PrefetchRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_PrefetchProgress__Output>;
   /**
-   * Ends once the called node has it. UNAVAILABLE means that it has yielded to other transfers. From 0.6.0 on.
+   * Ends once the called node has it. UNAVAILABLE means that it has yielded to other transfers.
    */
   prefetch(argument: _gpumesh_v1_PrefetchRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_PrefetchProgress__Output>;
   prefetch(argument: _gpumesh_v1_PrefetchRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_PrefetchProgress__Output>;
@@ -530,14 +530,14 @@ export interface PeerClient extends grpc.Client {
   probe(options?: grpc.CallOptions): grpc.ClientDuplexStream<_gpumesh_v1_ProbeRequest, _gpumesh_v1_ProbeReply__Output>;
   
   /**
-   * Format 5. Deletes this node's parts of saves that another node of the gang has deleted.
+   * Deletes this node's parts of saves that another node of the gang has deleted.
    */
   PruneDirectory(argument: _gpumesh_v1_PruneDirectoryRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
   PruneDirectory(argument: _gpumesh_v1_PruneDirectoryRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
   PruneDirectory(argument: _gpumesh_v1_PruneDirectoryRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
   PruneDirectory(argument: _gpumesh_v1_PruneDirectoryRequest, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
   /**
-   * Format 5. Deletes this node's parts of saves that another node of the gang has deleted.
+   * Deletes this node's parts of saves that another node of the gang has deleted.
    */
   pruneDirectory(argument: _gpumesh_v1_PruneDirectoryRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
   pruneDirectory(argument: _gpumesh_v1_PruneDirectoryRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
@@ -735,14 +735,14 @@ export interface PeerClient extends grpc.Client {
   tunnel(options?: grpc.CallOptions): grpc.ClientDuplexStream<_gpumesh_v1_TunnelInput, _gpumesh_v1_TunnelOutput__Output>;
   
   /**
-   * Copies files of a job to a bucket, or finds a checkpoint there. It takes as long as that does. Format 5.
+   * Copies files of a job to a bucket, or finds a checkpoint there. It takes as long as that does.
    */
   WorkOnBucket(argument: _gpumesh_v1_BucketRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_BucketReply__Output>): grpc.ClientUnaryCall;
   WorkOnBucket(argument: _gpumesh_v1_BucketRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_BucketReply__Output>): grpc.ClientUnaryCall;
   WorkOnBucket(argument: _gpumesh_v1_BucketRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_BucketReply__Output>): grpc.ClientUnaryCall;
   WorkOnBucket(argument: _gpumesh_v1_BucketRequest, callback: grpc.requestCallback<_gpumesh_v1_BucketReply__Output>): grpc.ClientUnaryCall;
   /**
-   * Copies files of a job to a bucket, or finds a checkpoint there. It takes as long as that does. Format 5.
+   * Copies files of a job to a bucket, or finds a checkpoint there. It takes as long as that does.
    */
   workOnBucket(argument: _gpumesh_v1_BucketRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_BucketReply__Output>): grpc.ClientUnaryCall;
   workOnBucket(argument: _gpumesh_v1_BucketRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_BucketReply__Output>): grpc.ClientUnaryCall;
@@ -799,7 +799,7 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
   DecideDeletion: grpc.handleUnaryCall<_gpumesh_v1_DecideDeletionRequest__Output, _gpumesh_v1_DecideDeletionReply>;
   
   /**
-   * Has the called daemon connect to other daemons' ports. From format 4 on.
+   * Has the called daemon connect to other daemons' ports.
    */
   Dial: grpc.handleUnaryCall<_gpumesh_v1_DialRequest__Output, _gpumesh_v1_DialReply>;
   
@@ -892,7 +892,7 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
   PlaceArtifact: grpc.handleUnaryCall<_gpumesh_v1_PlaceArtifactRequest__Output, _gpumesh_v1_PlaceArtifactReply>;
   
   /**
-   * Ends once the called node has it. UNAVAILABLE means that it has yielded to other transfers. From 0.6.0 on.
+   * Ends once the called node has it. UNAVAILABLE means that it has yielded to other transfers.
    */
   Prefetch: grpc.handleServerStreamingCall<_gpumesh_v1_PrefetchRequest__Output, _gpumesh_v1_PrefetchProgress>;
   
@@ -903,7 +903,7 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
   Probe: grpc.handleBidiStreamingCall<_gpumesh_v1_ProbeRequest__Output, _gpumesh_v1_ProbeReply>;
   
   /**
-   * Format 5. Deletes this node's parts of saves that another node of the gang has deleted.
+   * Deletes this node's parts of saves that another node of the gang has deleted.
    */
   PruneDirectory: grpc.handleUnaryCall<_gpumesh_v1_PruneDirectoryRequest__Output, _gpumesh_v1_TreeReply>;
   
@@ -978,7 +978,7 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
   Tunnel: grpc.handleBidiStreamingCall<_gpumesh_v1_TunnelInput__Output, _gpumesh_v1_TunnelOutput>;
   
   /**
-   * Copies files of a job to a bucket, or finds a checkpoint there. It takes as long as that does. Format 5.
+   * Copies files of a job to a bucket, or finds a checkpoint there. It takes as long as that does.
    */
   WorkOnBucket: grpc.handleUnaryCall<_gpumesh_v1_BucketRequest__Output, _gpumesh_v1_BucketReply>;
   

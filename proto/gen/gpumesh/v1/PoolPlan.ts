@@ -63,11 +63,11 @@ export interface PoolPlan {
    */
   'scratch'?: (string);
   /**
-   * Azure: the name of an availability set in the VMs' resource group. Not for spot VMs. From format 4 on.
+   * Azure: the name of an availability set in the VMs' resource group. Not for spot VMs.
    */
   'availabilitySet'?: (string);
   /**
-   * From format 5 on, as the next two. By default the same as price_per_hour.
+   * By default the same as price_per_hour.
    */
   'spotPricePerHour'?: (number | string);
   /**
@@ -79,7 +79,7 @@ export interface PoolPlan {
    */
   'choices'?: (_gpumesh_v1_PoolChoices | null);
   /**
-   * A new machine powers off after so long without a leader; 0 for never. From format 6 on.
+   * A new machine powers off after so long without a leader; 0 for never.
    */
   'powerOffAfterSeconds'?: (number);
   '_provider'?: "provider";
@@ -170,11 +170,11 @@ export interface PoolPlan__Output {
    */
   'scratch'?: (string);
   /**
-   * Azure: the name of an availability set in the VMs' resource group. Not for spot VMs. From format 4 on.
+   * Azure: the name of an availability set in the VMs' resource group. Not for spot VMs.
    */
   'availabilitySet'?: (string);
   /**
-   * From format 5 on, as the next two. By default the same as price_per_hour.
+   * By default the same as price_per_hour.
    */
   'spotPricePerHour'?: (number);
   /**
@@ -186,7 +186,7 @@ export interface PoolPlan__Output {
    */
   'choices'?: (_gpumesh_v1_PoolChoices__Output | null);
   /**
-   * A new machine powers off after so long without a leader; 0 for never. From format 6 on.
+   * A new machine powers off after so long without a leader; 0 for never.
    */
   'powerOffAfterSeconds'?: (number);
   '_provider'?: "provider";

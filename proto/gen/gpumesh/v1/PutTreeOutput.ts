@@ -11,15 +11,15 @@ export interface PutTreeOutput {
    */
   'stored'?: (_gpumesh_v1_Content | null);
   /**
-   * With the grant: all nodes understand blocks that are named by BLAKE3.
+   * Always set with the grant: all nodes understand blocks that are named by BLAKE3.
    */
   'blake3'?: (boolean);
   /**
-   * With the grant: this node takes blocks that are compressed with Zstandard.
+   * Always set with the grant: this node takes blocks that are compressed with Zstandard.
    */
   'zstd'?: (boolean);
   /**
-   * With the grant: the most files that this node takes; 0 for a million.
+   * With the grant: the most files that this node takes.
    */
   'filesMax'?: (number);
   /**
@@ -41,15 +41,15 @@ export interface PutTreeOutput__Output {
    */
   'stored'?: (_gpumesh_v1_Content__Output | null);
   /**
-   * With the grant: all nodes understand blocks that are named by BLAKE3.
+   * Always set with the grant: all nodes understand blocks that are named by BLAKE3.
    */
   'blake3': (boolean);
   /**
-   * With the grant: this node takes blocks that are compressed with Zstandard.
+   * Always set with the grant: this node takes blocks that are compressed with Zstandard.
    */
   'zstd': (boolean);
   /**
-   * With the grant: the most files that this node takes; 0 for a million.
+   * With the grant: the most files that this node takes.
    */
   'filesMax': (number);
   /**

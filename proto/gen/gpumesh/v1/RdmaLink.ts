@@ -10,7 +10,7 @@ export interface RdmaLink {
    */
   'name'?: (string);
   /**
-   * For older daemons, which know no `kind`.
+   * Whether `kind` is InfiniBand.
    */
   'infiniBand'?: (boolean);
   /**
@@ -18,7 +18,7 @@ export interface RdmaLink {
    */
   'gidIndex'?: (number);
   /**
-   * InfiniBand, EFA or RoCE; `none` if it reaches no other node. Empty from older daemons.
+   * InfiniBand, EFA or RoCE; `none` if it reaches no other node.
    */
   'kind'?: (string);
   /**
@@ -30,7 +30,7 @@ export interface RdmaLink {
    */
   'partitionKeys'?: (number)[];
   /**
-   * The IPv4 address at `gid_index`. Empty if it has none, and from older daemons.
+   * The IPv4 address at `gid_index`. Empty if it has none.
    */
   'address'?: (string);
 }
@@ -44,7 +44,7 @@ export interface RdmaLink__Output {
    */
   'name': (string);
   /**
-   * For older daemons, which know no `kind`.
+   * Whether `kind` is InfiniBand.
    */
   'infiniBand': (boolean);
   /**
@@ -52,7 +52,7 @@ export interface RdmaLink__Output {
    */
   'gidIndex': (number);
   /**
-   * InfiniBand, EFA or RoCE; `none` if it reaches no other node. Empty from older daemons.
+   * InfiniBand, EFA or RoCE; `none` if it reaches no other node.
    */
   'kind': (string);
   /**
@@ -64,7 +64,7 @@ export interface RdmaLink__Output {
    */
   'partitionKeys': (number)[];
   /**
-   * The IPv4 address at `gid_index`. Empty if it has none, and from older daemons.
+   * The IPv4 address at `gid_index`. Empty if it has none.
    */
   'address': (string);
 }

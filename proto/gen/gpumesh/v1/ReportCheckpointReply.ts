@@ -19,7 +19,7 @@ export interface ReportCheckpointReply {
    */
   'hasAllNodes'?: (boolean);
   /**
-   * The mesh has format 9, so it chooses among snapshots by their labels, whenever the attempt was placed.
+   * Always set: the mesh chooses among snapshots by their labels.
    */
   'readsLabels'?: (boolean);
 }
@@ -42,7 +42,7 @@ export interface ReportCheckpointReply__Output {
    */
   'hasAllNodes': (boolean);
   /**
-   * The mesh has format 9, so it chooses among snapshots by their labels, whenever the attempt was placed.
+   * Always set: the mesh chooses among snapshots by their labels.
    */
   'readsLabels': (boolean);
 }

@@ -34,7 +34,7 @@ export interface ReportCheckpointRequest {
    */
   'awaitsRead'?: (boolean);
   /**
-   * From any node of the attempt: a line for each kind of warning on the job. Format 8.
+   * From any node of the attempt: a line for each kind of warning on the job.
    */
   'warnings'?: ({[key: string]: string});
   /**
@@ -77,7 +77,7 @@ export interface ReportCheckpointRequest__Output {
    */
   'awaitsRead'?: (boolean);
   /**
-   * From any node of the attempt: a line for each kind of warning on the job. Format 8.
+   * From any node of the attempt: a line for each kind of warning on the job.
    */
   'warnings': ({[key: string]: string});
   /**

@@ -3,9 +3,6 @@
 import type { JobVariable as _gpumesh_v1_JobVariable, JobVariable__Output as _gpumesh_v1_JobVariable__Output } from '../../gpumesh/v1/JobVariable.ts';
 import type { Long } from '@grpc/proto-loader';
 
-/**
- * A request of its own, because an older daemon would drop the changes from the other two.
- */
 export interface RerunJobRequest {
   /**
    * As in SubmitJobRequest.
@@ -44,9 +41,6 @@ export interface RerunJobRequest {
   '_attempt'?: "attempt";
 }
 
-/**
- * A request of its own, because an older daemon would drop the changes from the other two.
- */
 export interface RerunJobRequest__Output {
   /**
    * As in SubmitJobRequest.

@@ -2,9 +2,6 @@
 
 import type { Long } from '@grpc/proto-loader';
 
-/**
- * Not an option of ResubmitJobRequest: an older daemon would drop that, and the job would start from scratch.
- */
 export interface ResumeJobRequest {
   /**
    * As in SubmitJobRequest.
@@ -17,9 +14,6 @@ export interface ResumeJobRequest {
   'resumeArgs'?: (string);
 }
 
-/**
- * Not an option of ResubmitJobRequest: an older daemon would drop that, and the job would start from scratch.
- */
 export interface ResumeJobRequest__Output {
   /**
    * As in SubmitJobRequest.

@@ -13,7 +13,7 @@ export interface SetPoolReply {
    */
   'warning'?: (string);
   /**
-   * Absent after faults, for a repeated request, and from older leaders.
+   * Absent after faults, and for a repeated request.
    */
   'changes'?: (_gpumesh_v1_PoolFileChanges | null);
   '_warning'?: "warning";
@@ -30,7 +30,7 @@ export interface SetPoolReply__Output {
    */
   'warning'?: (string);
   /**
-   * Absent after faults, for a repeated request, and from older leaders.
+   * Absent after faults, and for a repeated request.
    */
   'changes'?: (_gpumesh_v1_PoolFileChanges__Output | null);
   '_warning'?: "warning";

@@ -21,15 +21,15 @@ export interface SharedFolder {
    */
   'resume'?: (boolean);
   /**
-   * The job that mounts it. A session without a connection ends with its job. 0 before format 4.
+   * The job that mounts it. A session without a connection ends with its job.
    */
   'job'?: (number | string | Long);
   /**
-   * Format 5. The messages go over a raw stream to the port of the called node.
+   * The messages go over a raw stream to the port of the called node.
    */
   'raw'?: (boolean);
   /**
-   * Format 5. The caller keeps so much of what it has read last, and the called node does not send that again.
+   * The caller keeps so much of what it has read last, and the called node does not send that again.
    */
   'cacheBytes'?: (number | string | Long);
 }
@@ -53,15 +53,15 @@ export interface SharedFolder__Output {
    */
   'resume': (boolean);
   /**
-   * The job that mounts it. A session without a connection ends with its job. 0 before format 4.
+   * The job that mounts it. A session without a connection ends with its job.
    */
   'job': (number);
   /**
-   * Format 5. The messages go over a raw stream to the port of the called node.
+   * The messages go over a raw stream to the port of the called node.
    */
   'raw': (boolean);
   /**
-   * Format 5. The caller keeps so much of what it has read last, and the called node does not send that again.
+   * The caller keeps so much of what it has read last, and the called node does not send that again.
    */
   'cacheBytes': (number);
 }

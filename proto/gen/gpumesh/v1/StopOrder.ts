@@ -31,7 +31,7 @@ export interface StopOrder {
    */
   'isCurrent'?: (boolean);
   /**
-   * The node may report that the part has released its GPUs, before its last checkpoint is replicated. Format 7.
+   * The node may report that the part has released its GPUs, before its last checkpoint is replicated.
    */
   'mayRelease'?: (boolean);
 }
@@ -63,7 +63,7 @@ export interface StopOrder__Output {
    */
   'isCurrent': (boolean);
   /**
-   * The node may report that the part has released its GPUs, before its last checkpoint is replicated. Format 7.
+   * The node may report that the part has released its GPUs, before its last checkpoint is replicated.
    */
   'mayRelease': (boolean);
 }

@@ -28,7 +28,7 @@ export interface UserCommand {
   'inputSent'?: (number | string | Long);
   'inputTaken'?: (number | string | Long);
   /**
-   * Processes that it leaves behind go on until the job ends, and a stop only hangs up, as with ssh. From format 4 on.
+   * Processes that it leaves behind go on until the job ends, and a stop only hangs up, as with ssh.
    */
   'keepsChildren'?: (boolean);
 }
@@ -58,7 +58,7 @@ export interface UserCommand__Output {
   'inputSent': (number);
   'inputTaken': (number);
   /**
-   * Processes that it leaves behind go on until the job ends, and a stop only hangs up, as with ssh. From format 4 on.
+   * Processes that it leaves behind go on until the job ends, and a stop only hangs up, as with ssh.
    */
   'keepsChildren': (boolean);
 }
