@@ -69,18 +69,13 @@ export function changeCalls(connection: Connection): ChangeCalls {
     holdJob: (id, options) => change("hold", id, options),
     releaseJob: (id, options) => change("release", id, options),
     updateJob: (id, { priority, atOnce, env = [], unset = [], after, ...others }, options) =>
-      change(
-        [atOnce, after, ...env, ...unset].some((one) => one !== undefined) ? "edit" : "update",
-        id,
-        options,
-        {
-          ...others,
-          ...(priority !== undefined && { priority: String(priority) }),
-          ...(atOnce !== undefined && { atOnce: String(atOnce) }),
-          ...(env.length + unset.length > 0 && { variables: { set: [...env], unset: [...unset] } }),
-          ...(after && { after: after.join() || "none" }),
-        },
-      ),
+      change("update", id, options, {
+        ...others,
+        ...(priority !== undefined && { priority: String(priority) }),
+        ...(atOnce !== undefined && { atOnce: String(atOnce) }),
+        ...(env.length + unset.length > 0 && { variables: { set: [...env], unset: [...unset] } }),
+        ...(after && { after: after.join() || "none" }),
+      }),
     exportJob: (jobId, to = {}, { requestId = randomUUID(), secrets = {} } = {}) =>
       connection.unary("exportJob", { jobId, requestId, export: to, secrets }),
     requeueJob: (id, options) => change(options?.hold ? "requeueHold" : "requeue", id, options),
