@@ -20,8 +20,7 @@ import { STOP_GRACE_SECONDS_MAX } from "../../model/job/time-limits.ts";
 import { SBATCH_SIGNAL_START } from "../../model/job/saves-on-notice.ts";
 import { PRIORITY_POINTS_MAX } from "../../model/job/job.ts";
 
-/** A node of an earlier release has no such variable. */
-const BATCH = 'exec "${GPUMESH_BIN:?upgrade gpumesh on this node}/slurm/batch"';
+const BATCH = 'exec "$GPUMESH_BIN/slurm/batch"';
 export const GRACE_SECONDS_MIN = 30;
 
 /** The native job file of a script, without its working directory and secrets. Throws a SlurmError. */

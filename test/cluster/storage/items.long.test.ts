@@ -53,7 +53,8 @@ it.each([
   ["a tree", true],
   ["chunks", false],
 ])("each task gets its batch of items that are stored as %s", async (_, isTree) => {
-  const content = await store(NAMES, isTree ? {} : { putItems: mesh.client.putContent as Mesh["putItems"] });
+  const inChunks: Mesh["putContent"] = (open) => mesh.client.putContent(open);
+  const content = await store(NAMES, isTree ? {} : { putItems: inChunks as Mesh["putItems"] });
   expect(content.tree === true).toBe(isTree);
   const array = await submit(content);
   await mesh.succeeded(array);
