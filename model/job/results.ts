@@ -40,9 +40,6 @@ export function parseResultsKey(id: string): { jobId: number; attempt: number; n
   return { jobId: Number(number), attempt: Number(attempt), node: name };
 }
 
-/** Before format 5, larger results of one part are not copied when their job ends. Logs do not count. */
-export const RESULT_BYTES_MAX = 10e9;
-
 /** Empty if nothing is lost. */
 export function describeLostFiles({ attempt, node, lost }: ResultPart): string {
   if (lost === undefined) return "";

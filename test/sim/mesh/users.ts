@@ -1,6 +1,5 @@
 import { DEFAULT_POOL, nodeId } from "../../../model/ids.ts";
 import type { JobId } from "../../../model/ids.ts";
-import { supports } from "../../../model/format.ts";
 import { indexSet } from "../../../model/index-set.ts";
 import type { Dependency, JobSpec, NodeShape } from "../../../model/job/job.ts";
 import type { JobChange } from "../../../model/job/job-change.ts";
@@ -77,7 +76,7 @@ export class Users {
 
   #switchOnFairPreemption(minRunSeconds: number): void {
     const { clock, consensus } = this.#world;
-    if (!supports(consensus.view, "fairPreemption"))
+    if (consensus.view.mesh === null)
       return void clock.after(BACK_OFF_MS, () => this.#switchOnFairPreemption(minRunSeconds));
     const requestId = "fair-pool";
     const rules = { defaults: {}, limits: {}, preemption: { minRunSeconds } };

@@ -12,8 +12,8 @@ const BUGS: readonly (readonly [bug: string, what: string, file: string, find: s
     "bad-choice-stops-pool",
     "failed machines count against all choices",
     "state/cloud/probation.ts",
-    'supports(state, "choiceFaults")',
-    "false",
+    "const { name, pool, choice, probation, askedAt = at } = machine;",
+    "const choice = undefined, { name, pool, probation, askedAt = at } = machine;",
   ],
   [
     "one-list-stops-all",

@@ -13,7 +13,7 @@ export const FILE_MUTANTS: readonly Mutant[] = [
   {
     bug: "succeeds-before-sync",
     what: "a job succeeds although its node was lost before it had synced the results",
-    edits: [{ file: "state/pause.ts", find: 'supports(attempt, "syncedResults") || ', put: "" }],
+    edits: [{ file: "state/nodes/node-loss.ts", find: 'current.outcome.kind !== "succeed";', put: "true;" }],
     unitTests: "state/nodes/unsynced-results.test.ts",
   },
   {

@@ -26,7 +26,7 @@ const BUGS: readonly (readonly [bug: string, what: string, file: string, find: s
     "checkpoint-never-expires",
     "a checkpoint stays although it is among safe results",
     "state/artifacts/retention.ts",
-    " || isCheckpointInResults(view, job)",
+    "if (isCheckpointInResults(view, job)) return until;",
     "",
   ],
   [
