@@ -233,7 +233,7 @@ it.each<[string, (job: JobId) => unknown]>([
   ["FAILED", (job) => cluster.exit(job, "n1", 124)],
   ["FAILED", (job) => cluster.exit(job, "n1", 125)],
   ["CANCELLED", (job) => cluster.cancel(job)],
-  ["NODE_FAIL", () => cluster.expire("n1")],
+  ["NODE_FAIL", () => cluster.lose("n1")],
   [
     "OUT_OF_MEMORY",
     (job) => cluster.must(cluster.report(job, "n1", { kind: "exited", exits: [OUT_OF_MEMORY] })),
@@ -251,11 +251,7 @@ it.each<[string, (job: JobId) => unknown]>([
 
 describe("--no-requeue", () => {
   const commandLine = 'exec "${GPUMESH_BIN:?upgrade gpumesh on this node}/slurm/batch" -- a.sbatch';
-  const ofOldClient = { onNodeLost: "fail", toolkit: { kind: "customToolkit", commandLine } } as const;
-
-  function upgrade(format: number): void {
-    for (const name of ["n1", "n2", "n3"]) cluster.register(name, { format });
-  }
+  const withoutRequeue = { onNodeLost: "fail", toolkit: { kind: "customToolkit", commandLine } } as const;
 
   function evict(job: JobId): void {
     cluster.drain(["n1"], { forMs: 0 });
@@ -263,20 +259,17 @@ describe("--no-requeue", () => {
     cluster.stop(job);
   }
 
-  it.each<[string, number, Partial<JobSpec>, string]>([
-    ["with requeue: false", 8, { requeue: false }, "PREEMPTED"],
-    ["of an older sbatch", 8, ofOldClient, "PREEMPTED"],
-    ["of an older sbatch", 7, ofOldClient, "PD PENDING"],
-    ["with its pool's onNodeLost", 8, { ...ofOldClient, fromPool: { onNodeLost: "fail" } }, "PD PENDING"],
-    ["with only onNodeLost: fail", 8, { onNodeLost: "fail" }, "PD PENDING"],
-  ])("an evicted job %s in format %i", async (_, format, spec, state) => {
-    upgrade(format);
+  it.each<[string, Partial<JobSpec>, string]>([
+    ["with requeue: false", { requeue: false }, "PREEMPTED"],
+    ["of sbatch that is stored without requeue", withoutRequeue, "PREEMPTED"],
+    ["with its pool's onNodeLost", { ...withoutRequeue, fromPool: { onNodeLost: "fail" } }, "PD PENDING"],
+    ["with only onNodeLost: fail", { onNodeLost: "fail" }, "PD PENDING"],
+  ])("an evicted job %s", async (_, spec, state) => {
     evict(running(spec));
     expect(await states()).toBe(state);
   });
 
   it("repeats an attempt that had not started", async () => {
-    upgrade(8);
     const job = submit({ requeue: false });
     cluster.place(job, "n1");
     evict(job);
@@ -289,7 +282,6 @@ describe("--no-requeue", () => {
     ["NODE_FAIL", 125, (job) => cluster.exit(job, "n1", 137, "shim-lost")],
     ["TIMEOUT", 124, (job) => cluster.must({ kind: "endOverdue", at: cluster.now, job, attempt: 1 })],
   ])("ends as %s in spite of other settings", async (state, exitCode, end) => {
-    upgrade(8);
     const job = running({ requeue: false, maxRetries: 2, maxRunSeconds: 1, onTimeLimit: "requeue" });
     end(job);
     if (cluster.job(job).state.kind === "terminating") cluster.stop(job);

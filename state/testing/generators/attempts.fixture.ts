@@ -119,8 +119,9 @@ export const ATTEMPT_GENERATORS = {
   },
   noteCopies: {
     weight: 3,
-    make: ({ a, b, d }) => ({
+    make: ({ state, a, b, d }) => ({
       changes: [{ id: someContent(a).id, node: pickFrom(NODES, b), isThere: d % 2 === 0 }],
+      ...(state.nodes.get(GUEST)?.leaving && { emptied: GUEST }),
     }),
   },
 } satisfies Partial<Generators>;
