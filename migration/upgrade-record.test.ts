@@ -49,7 +49,10 @@ describe("a failure that has only its message", () => {
     ["the disk is full", undefined],
   ])("%s gets the blame %s", (reason, blame) => {
     const job = refusedJob(reason);
-    const history = job.history.map(({ format: _, ...past }) => past);
+    const history = job.history.map((stored) => {
+      const { format: _, ...past } = stored;
+      return past;
+    });
     expect(upgrade({ ...job, history }).history[0]?.outcome).toEqual({ ...history[0]?.outcome, blame });
   });
 

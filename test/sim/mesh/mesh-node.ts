@@ -80,7 +80,7 @@ export class MeshNode {
   #kernel: Kernel | null = null;
   #boots = 0;
   #notice: NodeFault | null = null;
-  #hardware: TestMachine;
+  readonly #hardware: TestMachine;
   #wellSince = 0;
   /** When its daemon was stopped, in virtual ms. */
   readonly #pauses: { readonly from: number; to: number }[] = [];
