@@ -7,15 +7,15 @@ import { mountsBelow, unmount } from "../../daemon/volumes/mount-point.ts";
 import { install } from "../harness/install.ts";
 import { TestMesh } from "../harness/test-mesh.ts";
 import { Versions } from "../harness/versions.ts";
-import { installRelease } from "./release.ts";
+import { installRelease, LAST_RELEASE } from "./release.ts";
 
 const versions = new Versions();
 let mesh: TestMesh;
 
 beforeAll(async () => {
-  installRelease(versions.folder("0.2.0"), "0.2.0");
+  installRelease(versions.folder(LAST_RELEASE), LAST_RELEASE);
   install(versions.folder("present"), "present");
-  versions.choose("n1", "0.2.0");
+  versions.choose("n1", LAST_RELEASE);
   versions.choose("n2", "present");
   mesh = await TestMesh.start({
     daemons: 2,
@@ -31,8 +31,8 @@ afterAll(async () => {
 });
 
 it.each([
-  ["0.2.0 mounts a folder of this version", "n1", "n2"],
-  ["this version mounts a folder of 0.2.0", "n2", "n1"],
+  ["the last release mounts a folder of this version", "n1", "n2"],
+  ["this version mounts a folder of the last release", "n2", "n1"],
 ])("%s", async (_, pool, server) => {
   const team = join(mesh.dir, `on-${server}`);
   const bytes = randomBytes(5_000_000);

@@ -5,6 +5,8 @@ import { RELEASED_COMMITS, repositoryRoot } from "../machine.ts";
 
 export type Release = keyof typeof RELEASED_COMMITS;
 export const releases = Object.keys(RELEASED_COMMITS) as readonly Release[];
+/** The only release whose daemons and clients work together with this checkout's. */
+export const LAST_RELEASE: Release = "0.8.0";
 
 /** Installs a released version into a new folder. It uses the npm packages of this checkout. */
 export function installRelease(folder: string, version: Release): void {

@@ -3,10 +3,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { TestMesh } from "../harness/test-mesh.ts";
 import { repositoryRoot } from "../machine.ts";
-import { installRelease, type Release } from "./release.ts";
+import { installRelease, LAST_RELEASE, type Release } from "./release.ts";
 
 /** The release that benchmarks compare this checkout with. */
-export const BASELINE: Release = "0.8.0";
+export const BASELINE: Release = LAST_RELEASE;
 
 /** Runs `work` with two equal meshes, both from source: one of the baseline, and one of this checkout. */
 export async function sideBySide(
