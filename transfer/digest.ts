@@ -2,7 +2,7 @@ import { hash } from "node:crypto";
 import { createRequire } from "node:module";
 import { hasErrorCode } from "../runtime/errors.ts";
 
-/** The blocks of files have BLAKE3 from format 5 on. Manifests, and so the ids of trees, always have SHA-256. */
+/** New blocks of files have BLAKE3, and stored ones may have SHA-256. Manifests, and so the ids of trees, always have SHA-256. */
 export type HashName = "sha256" | "blake3";
 
 /** In hexadecimal, with this before one of BLAKE3. */

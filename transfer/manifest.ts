@@ -19,14 +19,14 @@ export interface Root {
   readonly owner?: string | undefined;
   /** As in `PutTreeRequest`. */
   readonly isCode?: true | undefined;
-  /** The tree has only its manifest. The other parts of its checkpoint have the blocks. Format 5. */
+  /** The tree has only its manifest. The other parts of its checkpoint have the blocks. */
   readonly isIndex?: true;
 }
 
 interface EntryBase {
   /** Relative, with one character for each byte (latin1), because a file's name need not be UTF-8. */
   readonly path: string;
-  /** In a checkpoint, from format 4 on: the times of birth, status change and access (Unix ms). */
+  /** In a checkpoint: the times of birth, status change and access (Unix ms). */
   readonly times?: readonly [birth: number, change: number, access: number];
 }
 

@@ -28,7 +28,7 @@ export type Request =
   | { readonly verb: "finish" }
   /** The next files as JSON; no data after the last. */
   | { readonly verb: "list" }
-  /** The next block of those files' manifest; no data after the last. Daemons before format 6 refuse it. */
+  /** The next block of those files' manifest; no data after the last. */
   | { readonly verb: "manifest" }
   /** Bytes of a file, within one block. */
   | { readonly verb: "read"; readonly path: string; readonly offset: number; readonly length: number };

@@ -42,11 +42,7 @@ function listFiles({ node, streams, fileCount }: NodeResults): Promise<readonly 
     const pages = await readPages(stream, "list");
     const files = pages.flatMap((page) => JSON.parse(page.toString()) as FoundFile[]).filter(isShown);
     if (files.length < fileCount) throw new Interrupted(`only some files of node ${node} can be reached`);
-    // Daemons before format 6 refuse the verb.
-    const blocks = await readPages(stream, "manifest").catch((error: unknown) =>
-      error instanceof Interrupted ? Promise.reject(error) : [],
-    );
-    const manifest = new Manifest(blocks);
+    const manifest = new Manifest(await readPages(stream, "manifest"));
     return files.map((file): ResultFile => {
       const entry = manifest.find(file.path, file);
       // Without digests, nothing shows that another holder has the same version.

@@ -1,5 +1,3 @@
-import { status } from "@grpc/grpc-js";
-import { hasErrorCode } from "../../runtime/errors.ts";
 import type { StoredFiles, Verdict } from "../../model/verdict.ts";
 import { reportHoldings } from "../artifacts/audit.ts";
 import { LeaderClient, type MeshAccess } from "../mesh/leader-client.ts";
@@ -32,14 +30,9 @@ export class GateClient {
     const verdicts = new Map<string, Verdict>();
     for (let at = 0; at < files.length; at += ASKED_AT_ONCE) {
       const candidates = files.slice(at, at + ASKED_AT_ONCE);
-      try {
-        const reply = await this.#leader.call(CALL_MS_MAX, "peer.decideDeletion", { candidates });
-        this.#term = reply.term;
-        for (const verdict of reply.verdicts) verdicts.set(verdict.id, verdict as Verdict);
-      } catch (error) {
-        if (!hasErrorCode(error, status.UNIMPLEMENTED)) throw error;
-        for (const id of await this.#askOlderLeader(candidates)) verdicts.set(id, { kind: "delete" });
-      }
+      const reply = await this.#leader.call(CALL_MS_MAX, "peer.decideDeletion", { candidates });
+      this.#term = reply.term;
+      for (const verdict of reply.verdicts) verdicts.set(verdict.id, verdict as Verdict);
     }
     return verdicts;
   }
@@ -63,15 +56,5 @@ export class GateClient {
   async reportExpiry(ids: readonly string[]): Promise<void> {
     for (let at = 0; at < ids.length; at += ASKED_AT_ONCE)
       await reportHoldings(this.#mesh, { expired: ids.slice(at, at + ASKED_AT_ONCE) });
-  }
-
-  /** Old checkpoints must not pile up during an upgrade. All other files can wait for its end. */
-  async #askOlderLeader(files: readonly StoredFiles[]): Promise<readonly string[]> {
-    const contents = files.filter(({ kind }) => kind === "content");
-    const request = { ids: contents.map(({ id }) => id), keeper: this.#mesh.self };
-    const { ids, keepBeforeMs = 0 } = await this.#leader.call(CALL_MS_MAX, "api.usedContents", request);
-    return contents.flatMap(({ id, usedAtMs = 0 }) =>
-      ids.includes(id) || usedAtMs < keepBeforeMs ? [] : id,
-    );
   }
 }

@@ -229,8 +229,7 @@ export class Link {
       const acceptedMs = this.#options.bootClockMs();
       call.silentSinceMs = acceptedMs;
       const { sequence, nowMs } = message.renewalAccepted;
-      // Leaders of older versions do not send it.
-      if (nowMs > 0) this.#options.onLeaderClock?.(nowMs);
+      this.#options.onLeaderClock?.(nowMs);
       if (this.#options.lease.accept(sequence, acceptedMs) !== null) this.#options.onLease();
     } else if (message.directory) {
       this.#takeDirectory(message.directory);

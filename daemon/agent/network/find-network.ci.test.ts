@@ -13,7 +13,6 @@ const servers = new PeerServers();
 const lines: string[] = [];
 beforeAll(async () => {
   await servers.start("n2", { Probe: (call) => serveProbe(servers.peers, call) });
-  await servers.start("older", {});
 });
 afterAll(() => servers.stop());
 
@@ -54,11 +53,6 @@ it("a plain command on each node waits for the test of the network while a daemo
 
   const withIdleNode = await find("n2", { toolkit });
   expect(JSON.stringify(withBusyNode).replaceAll("busy", "n2")).toBe(JSON.stringify(withIdleNode));
-});
-
-it("a gang starts without a search if a node is too old for it", async () => {
-  expect(await find("older")).toEqual({ kind: "prepared" });
-  expect(lines.join()).toMatch(/^cannot find a network for attempt 7.1: .*UNIMPLEMENTED/);
 });
 
 it("a gang starts without a search if its node cannot open a port, and the daemon goes on", async () => {

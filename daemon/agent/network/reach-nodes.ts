@@ -1,5 +1,4 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import * as grpc from "@grpc/grpc-js";
 import { askingPlan, detours, type Pair } from "../../../launch/probe-plan.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import type { NodeProber } from "./prober.ts";
@@ -25,7 +24,7 @@ export type Reached =
  * Opens probers on all other nodes of a gang for its first one, by any way that leads to them.
  *
  * @param signal ends the search, and closes the probers
- * @throws Error when the signal aborts, or if a daemon is too old to take part
+ * @throws Error when the signal aborts
  */
 export async function reachNodes(
   { peers, helpers, rounds }: ReachOptions,
@@ -43,9 +42,7 @@ export async function reachNodes(
           if (others.has(node) && !found.has(node)) found.set(node, prober);
           if (found.size === others.size) complete.resolve();
         },
-        (error: unknown) => {
-          if (index === 0 && others.has(node) && isTooOld(error)) complete.reject(error);
-        },
+        () => undefined,
       );
     }
   };
@@ -79,10 +76,4 @@ function triedInVain(
     }
   }
   return [...cut.values()];
-}
-
-/** A daemon of an older version answers, but does not know this call. */
-function isTooOld(error: unknown): boolean {
-  const cause = error instanceof Error ? error.cause : null;
-  return cause instanceof Error && "code" in cause && cause.code === grpc.status.UNIMPLEMENTED;
 }

@@ -92,7 +92,7 @@ export class LogShipper {
     const running = this.#options.running();
     if (folders.length === 0) return;
     const isFailing = this.#holders.values().some(({ failures }) => failures > 0);
-    // Without a leader, or in a mesh of an older format, the holders stay the same.
+    // Without a leader, the holders stay the same.
     if (isFailing || performance.now() - this.#askedAtMs > HOLDERS_MS_MAX)
       await this.#askForHolders().catch(() => undefined);
     if (folders === this.#shipped) return;

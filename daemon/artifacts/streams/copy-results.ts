@@ -13,7 +13,6 @@ import {
 import type { TransferStream } from "../../../transfer/stream.ts";
 import type { FoundFile } from "../results/find-files.ts";
 import type { User } from "../../executor/run-as.ts";
-import { Interrupted } from "../../../transfer/faults.ts";
 import { DENIED, UNKNOWN_DIGEST, UnreadableResults } from "../results/made-results.ts";
 import { toManifest, writeManifest, type Manifest } from "../results/manifest-file.ts";
 
@@ -124,14 +123,10 @@ function toSkippedEntry({ path, mode, size, changedAtMs: mtimeMs }: FoundFile): 
   return { path, kind: "file", mode, mtimeMs, size, blocks };
 }
 
-/** Empty if the source has none, or is too old to know the request. */
+/** Empty if the source has none. */
 async function fetchManifest(stream: TransferStream): Promise<Manifest> {
   const blocks: Buffer[] = [];
-  try {
-    for (let block; (block = await stream.request({ verb: "manifest" })).length > 0;)
-      blocks.push(Buffer.from(block));
-  } catch (error) {
-    if (error instanceof Interrupted) throw error;
-  }
+  for (let block; (block = await stream.request({ verb: "manifest" })).length > 0;)
+    blocks.push(Buffer.from(block));
   return toManifest(blocks);
 }
