@@ -17,7 +17,7 @@ function launch(spec: Partial<JobSpec>): LaunchResult {
 it.each([
   [automatic("."), "replicated", "/g/n1/7-3/code"],
   [automatic("./out/"), "replicated", "/g/n1/7-3/code/out"],
-  [marked("out"), "replicated", "/g/n1/7-3/out"],
+  [marked("out"), "replicated", "/g/n1/7-3/code/out"],
   [marked("$GPUMESH_JOB_MOUNT_ROOT/v/out"), "shared", "/volumes/v/out"],
   [{ ...automatic("out"), workingDirectory: "/nfs" }, "shared", "/nfs/out"],
 ])("%j is %s at %s, and is created with the job's folders only if shared", (spec, kind, path) => {

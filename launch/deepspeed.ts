@@ -11,7 +11,7 @@ const WORLD = "GPUMESH_DEEPSPEED_WORLD";
  * (deepspeed/launcher/runner.py, `main`).
  */
 export function deepspeedCall(interpreter: string): string {
-  const world = `--world_info "\${${WORLD}:?this node has an older gpumesh: upgrade it}"`;
+  const world = `--world_info "$${WORLD}"`;
   const meeting = '--master_addr "$PET_MASTER_ADDR" --master_port "$PET_MASTER_PORT"';
   return `${interpreter} -m deepspeed.launcher.launch ${world} --node_rank "$PET_NODE_RANK" ${meeting}`;
 }

@@ -1,4 +1,3 @@
-import { supports } from "../model/format.ts";
 import { parseAddress } from "../model/text/address.ts";
 import type { Attempt, Part } from "../model/job/job.ts";
 import type { LaunchInput } from "./launch-input.ts";
@@ -53,7 +52,6 @@ export function isOnLoopback({ parts }: Attempt): boolean {
 
 /** The first of 32 ports that only this attempt uses; null if it has whole machines, and with them the usual ports. */
 export function privatePorts({ spec, attempt }: LaunchInput): number | null {
-  const hasMachines =
-    spec.shape.kind === "wholeNode" && !(isOnLoopback(attempt) && supports(attempt, "frameworks"));
+  const hasMachines = spec.shape.kind === "wholeNode" && !isOnLoopback(attempt);
   return hasMachines ? null : 10_000 + (attempt.launch.rendezvousPort % 600) * 32;
 }

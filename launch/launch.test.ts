@@ -41,7 +41,7 @@ describe("a custom toolkit", () => {
         "AZ_BATCHAI_JOB_MOUNT_ROOT": "/g/n1/7-3/mounts",
         "AZ_BATCHAI_JOB_TEMP": "/g/n1/7-3/work",
         "AZ_BATCHAI_JOB_TEMP_DIR": "/g/n1/7-3/work",
-        "AZ_BATCHAI_JOB_WORK_DIR": "/g/n1/7-3",
+        "AZ_BATCHAI_JOB_WORK_DIR": "/g/n1/7-3/code",
         "AZ_BATCHAI_MOUNT_ROOT": "/g/n1/7-3/mounts",
         "AZ_BATCHAI_MPI_HOST_FILE": "/g/n1/7-3/hostfile",
         "AZ_BATCHAI_MPI_MASTER_NODE": "10.0.0.4",
@@ -78,7 +78,7 @@ describe("a custom toolkit", () => {
         "GPUMESH_PROCESS_COUNT": "1",
         "GPUMESH_STDOUTERR_DIR": "/g/n1/7-3/logs",
         "GPUMESH_STOP_FILE": "/g/n1/7-3/stop-at",
-        "GPUMESH_WORKING_DIRECTORY": "/g/n1/7-3",
+        "GPUMESH_WORKING_DIRECTORY": "/g/n1/7-3/code",
         "GPUMESH_WORKSPACE": "vision",
         "HOME": "/home/user",
         "HOROVOD_GLOO_IFACE": "eth0",
@@ -114,9 +114,10 @@ describe("a custom toolkit", () => {
         "PRTE_MCA_prte_default_hostfile": "/g/n1/7-3/hostfile",
         "PRTE_MCA_prte_keep_fqdn_hostnames": "1",
         "PRTE_MCA_rml_base_radix": "64",
-        "SCREENDIR": "/g/n1/7-3/tmp/screen",
-        "TMPDIR": "/g/n1/7-3/tmp",
-        "TMUX_TMPDIR": "/g/n1/7-3/tmp",
+        "PYTHONUNBUFFERED": "1",
+        "SCREENDIR": "/g/n1/7-3/.gm/screen",
+        "TMPDIR": "/g/n1/7-3/.gm",
+        "TMUX_TMPDIR": "/g/n1/7-3/.gm",
         "TP_SOCKET_IFNAME": "eth0",
       }
     `);
@@ -124,14 +125,14 @@ describe("a custom toolkit", () => {
 
   it("gets its folders and host files", () => {
     const head = launched({ toolkit: custom });
-    const names = ["work", "tmp", "mounts", "rsh", "shared", "logs"];
+    const names = "work .gm mounts rsh code/logs code/tmp code/work tmp code/shared logs".split(" ");
     expect(head.directories).toEqual(names.map((name) => `/g/n1/7-3/${name}`));
     expect(head.files.map(({ path, mode }) => [path, mode])).toEqual([
       ["/g/n1/7-3/hostfile", 0o644],
       ["/g/n1/7-3/hostfile.mpich", 0o644],
       ["/g/n1/7-3/stop-at", 0o644],
     ]);
-    expect(head).toMatchObject({ workingDirectory: "/g/n1/7-3", logDirectory: "/g/n1/7-3/logs" });
+    expect(head).toMatchObject({ workingDirectory: "/g/n1/7-3/code", logDirectory: "/g/n1/7-3/logs" });
   });
 
   it("has the image's PATH and HOME in a container, and the folders that it names", () => {
@@ -147,7 +148,7 @@ describe("a custom toolkit", () => {
   });
 
   it.each([
-    [1, null, "/g/n1/7-3/shared"],
+    [1, null, "/g/n1/7-3/code/shared"],
     [2, null, undefined],
     [2, "$AZ_BATCHAI_JOB_TEMP_DIR", undefined],
     [2, "/nfs", "/nfs/vision/resnet/7/3/shared"],
@@ -192,8 +193,8 @@ describe("an MPI job", () => {
     const second = launched({ toolkit, nodes: 2 }, 1);
     expect(second.tasks).toEqual([]);
     expect(second.environment).toMatchObject({
-      GPUMESH_WORKING_DIRECTORY: "/g/n2/7-3",
-      TMPDIR: "/g/n2/7-3/tmp",
+      GPUMESH_WORKING_DIRECTORY: "/g/n2/7-3/code",
+      TMPDIR: "/g/n2/7-3/.gm",
       NCCL_SOCKET_IFNAME: "=eth1",
     });
   });

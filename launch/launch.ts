@@ -18,7 +18,6 @@ import { setupTask } from "./setup.ts";
 import { quoteWord, userLine } from "./shell.ts";
 import { excessOfWorkers, tensorFlowPorts, tensorFlowTasks } from "./tensorflow.ts";
 import { rankEnvironment } from "./torch.ts";
-import { supports } from "../model/format.ts";
 
 export type { LaunchInput, LaunchRefused, NodePaths, PartLaunch, TaskLaunch } from "./launch-input.ts";
 
@@ -151,7 +150,6 @@ function mpirunTask(input: LaunchInput, node: NodeEnvironment, line: string): Ta
   ].reduce((text, [folder, variable]) => ofNode(text, folder, variable), line);
   const argv = mpirunCommand(rankCount(input.spec), everywhere, {
     isOneMachine: isOnLoopback(input.attempt) && input.spec.nodeCount > 1,
-    shimsHoldRanks: supports(input.attempt, "resumeChoice"),
   });
   return soleTask("mpirun", argv, node.environment);
 }

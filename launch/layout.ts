@@ -1,4 +1,3 @@
-import { supports } from "../model/format.ts";
 import type { LaunchInput, NodePaths } from "./launch-input.ts";
 import { startsEmpty } from "../model/job/code-folder.ts";
 
@@ -49,12 +48,11 @@ const JOB_TEMP_NAME = "work";
 export const TMP_FOLDER_NAME = "tmp";
 
 /**
- * Whether a job that starts empty does so in `code`, where each file is a result. Before format 9 it starts in the
- * attempt's folder, among the files of the mesh. Those cannot move below it, because root must not follow a name that the
- * job can replace.
+ * Whether a job that starts empty does so in `code`, where each file is a result. The files of the mesh cannot move below
+ * the job's folder instead, because root must not follow a name that the job can replace.
  */
 export function hasEmptyFolder({ spec, attempt }: Pick<LaunchInput, "spec" | "attempt">): boolean {
-  return startsEmpty(spec) && supports(attempt, "emptyStart");
+  return startsEmpty(spec) && !attempt.startsInAttemptFolder;
 }
 
 /** Job files may write into these folders of an empty working directory without making them. */
@@ -65,7 +63,7 @@ export const PREMADE_FOLDER_NAMES = [LOGS_FOLDER_NAME, TMP_FOLDER_NAME, JOB_TEMP
  * TMPDIR has another name, as short for sockets. Checkpoints need `tmp`, also in the Python client.
  */
 export function tmpFolderName({ spec, attempt }: Pick<LaunchInput, "spec" | "attempt">): string {
-  const ownsTmp = startsEmpty(spec) && spec.checkpoint === undefined && supports(attempt, "tmpResults");
+  const ownsTmp = startsEmpty(spec) && spec.checkpoint === undefined && !attempt.omitsTmpAndShared;
   return ownsTmp ? ".gm" : TMP_FOLDER_NAME;
 }
 

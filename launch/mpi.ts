@@ -230,11 +230,11 @@ exec "$@"`;
 export function mpirunCommand(
   processCount: number,
   line: string,
-  { isOneMachine = false, shimsHoldRanks = true } = {},
+  { isOneMachine = false } = {},
 ): readonly string[] {
   // With one dash, Open MPI 5.0.11 takes `none` for the program. Two were run with it, 4.1, MPICH 4.0 and Intel MPI 2021.17.
   const options = ["-np", String(processCount), "--bind-to", "none", "--map-by", "slot"];
-  const ranks = ["/bin/sh", "-c", rankScript(shimsHoldRanks), "rank", line];
+  const ranks = ["/bin/sh", "-c", rankScript(), "rank", line];
   return [
     "/bin/sh",
     "-c",
@@ -289,7 +289,7 @@ exec mpirun "$@"`;
  *
  * On a full disk a rank waits until it can write its mark, so that the job does not fail for a file of the mesh.
  */
-function rankScript(shimsHoldRanks: boolean): string {
+function rankScript(): string {
   return `until echo begun >>"$GPUMESH_ATTEMPT_DIR/${RANK_MARK_NAME}"; do
   [ -w "$GPUMESH_ATTEMPT_DIR/${RANK_MARK_NAME}" ] && sleep 1 || exit
 done
@@ -303,17 +303,9 @@ asked=
 trap asked=1 TERM
 /bin/sh -c "$1"
 code=$?
-${shimsHoldRanks ? '[ -z "$asked" ] || [ ! -s "$GPUMESH_STOP_FILE" ] || exit 0' : WAIT_BEFORE_9}
+[ -z "$asked" ] || [ ! -s "$GPUMESH_STOP_FILE" ] || exit 0
 [ "$code" != 0 ] || exit 0
 [ -z "$PMI_RANK" ] || kill -KILL $$
 [ "$code" -le 128 ] || kill "-$((code - 128))" $$
 exit "$code"`;
 }
-
-/** Before format 9, a stopped rank waits by itself (daemon/agent/part/rank-mark.ts). */
-const WAIT_BEFORE_9 = `mark="$GPUMESH_ATTEMPT_DIR/${RANK_MARK_NAME}"
-if grep -qx told "$mark"; then
-  printf 'exit %s\\nended\\n' "$code" >>"$mark"
-  until grep -qsx over "$mark"; do sleep 1; done
-  exit 0
-fi`;

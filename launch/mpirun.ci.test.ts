@@ -42,7 +42,7 @@ describe.skipIf(!openMpi.includes("Open MPI"))("mpirun (skipped where no Open MP
     expect(result.status).toBe(0);
     expect(result.stdout.trimEnd().split("\n").toSorted()).toEqual(
       nodes.map(
-        (node, rank) => `${rank}/3 ${node} ${root}/${rank} ${root}/${rank}/tmp GPU-${rank} it's "so" $x`,
+        (node, rank) => `${rank}/3 ${node} ${root}/${rank}/code ${root}/${rank}/.gm GPU-${rank} it's "so" $x`,
       ),
     );
     // Each node can tell that ranks have begun there.

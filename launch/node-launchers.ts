@@ -1,4 +1,3 @@
-import { supports } from "../model/format.ts";
 import { usesFramework, type NodeLauncher, type PythonScript } from "../model/job/toolkit.ts";
 import { accelerateCall } from "./accelerate.ts";
 import { deepspeedCall, deepspeedEnvironment } from "./deepspeed.ts";
@@ -57,9 +56,9 @@ export function launcherTask(
 
 /** The job's own variables replace these. */
 function frameworkSettings(input: LaunchInput, launcher: NodeLauncher): Readonly<Record<string, string>> {
-  const { parts, format = 0 } = input.attempt;
+  const { parts } = input.attempt;
   if (usesFramework(launcher, "ray")) return rayEnvironment(input);
-  if (launcher.kind !== "everyNode" || !supports({ format }, "frameworks")) return {};
+  if (launcher.kind !== "everyNode") return {};
   if (launcher.framework === "jax") return jaxDetection(input);
   return parts.length > 1 || launcher.framework === "tensorflow" ? mirroredEnvironment(input) : {};
 }

@@ -26,13 +26,13 @@ const outputs = [
 describe("an attempt's folder whose path has special characters", () => {
   it("is used as it is, and no part of it is read as a variable", () => {
     const launch = launched({ kind: "customToolkit", commandLine: "true" });
-    expect(launch.workingDirectory).toBe(attemptDir);
+    expect(launch.workingDirectory).toBe(`${attemptDir}/code`);
     expect(launch.logDirectory).toBe(`${attemptDir}/logs`);
     expect(launch.environment).toMatchObject({
       GPUMESH_ATTEMPT_DIR: attemptDir,
-      AZ_BATCHAI_SHARED_JOB_TEMP: `${attemptDir}/shared`,
-      GPUMESH_OUTPUT_MODEL: `${attemptDir}/work/m`,
-      GPUMESH_PREV_OUTPUT_MODEL: `${attemptDir.replace("7.3", "7.1")}/work/m`,
+      AZ_BATCHAI_SHARED_JOB_TEMP: `${attemptDir}/code/shared`,
+      GPUMESH_OUTPUT_MODEL: `${attemptDir}/code/work/m`,
+      GPUMESH_PREV_OUTPUT_MODEL: `${attemptDir.replace("7.3", "7.1")}/code/work/m`,
     });
   });
 
@@ -41,7 +41,7 @@ describe("an attempt's folder whose path has special characters", () => {
     const long = Object.entries(environment).filter(([, value]) => value.includes(attemptDir));
     expect(long.filter(([name]) => !/^(?:GPUMESH|AZ_BATCHAI)_/.test(name))).toEqual([]);
     expect(environment).toMatchObject({
-      TMPDIR: "/run/gm/7.3/tmp",
+      TMPDIR: "/run/gm/7.3/.gm",
       AZ_BATCHAI_MPI_HOST_FILE: "/run/gm/7.3/hostfile",
       OMPI_MCA_orte_default_hostfile: "/run/gm/7.3/hostfile",
       HYDRA_HOST_FILE: "/run/gm/7.3/hostfile.mpich",
@@ -52,6 +52,6 @@ describe("an attempt's folder whose path has special characters", () => {
   it("is each node's own folder for the ranks under mpirun", () => {
     const script: PythonScript = { interpreter: "python3", path: "$GPUMESH_JOB_TEMP/a.py", arguments: "" };
     const [task] = launched({ kind: "horovod", script, processCount: 1 }).tasks;
-    expect(task?.argv.at(-1)).toBe(`'python3' "$GPUMESH_ATTEMPT_DIR/"${quoteWord("work/a.py")}`);
+    expect(task?.argv.at(-1)).toBe(`'python3' "$GPUMESH_ATTEMPT_DIR/"${quoteWord("code/work/a.py")}`);
   });
 });

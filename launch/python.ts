@@ -1,4 +1,3 @@
-import { supports } from "../model/format.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import { isUnderMpirun } from "../model/job/ranks.ts";
 import type { LaunchInput } from "./launch-input.ts";
@@ -8,8 +7,7 @@ import { quoteWord } from "./shell.ts";
 type Variables = Readonly<Record<string, string>>;
 
 /** Settings for Python, which the user's own variables override. */
-export function pythonSettings({ spec, attempt, paths }: LaunchInput): Variables {
-  if (!supports(attempt, "attemptFormat")) return {};
+export function pythonSettings({ spec, paths }: LaunchInput): Variables {
   return {
     ...(!usesMpirun(spec) && { PYTHONUNBUFFERED: "1" }),
     ...activeVariables(spec, paths.path),
@@ -47,8 +45,8 @@ function activeVariables({ pythonEnvironment }: JobSpec, path: string): Variable
  * Makes `import gpumesh` work, and the editable installs of an uploaded environment that are in the job's code. The
  * folders of the user's PYTHONPATH, or else those of the image's, come first.
  */
-export function pythonPath({ spec, attempt, paths }: LaunchInput, user: Variables): Variables {
-  if (!supports(attempt, "attemptFormat") || paths.pythonModules === undefined) return {};
+export function pythonPath({ spec, paths }: LaunchInput, user: Variables): Variables {
+  if (paths.pythonModules === undefined) return {};
   const first = user["PYTHONPATH"] ?? (spec.container === undefined ? "" : "$PYTHONPATH");
   const code = `${paths.attemptDir}/${CODE_FOLDER_NAME}`;
   const editable = spec.uploadedEnvironment?.importPaths.map((path) => `${code}/${path}`) ?? [];

@@ -1,4 +1,3 @@
-import { supports } from "../model/format.ts";
 import type { Attempt, JobSpec, Part } from "../model/job/job.ts";
 import { PAUSE_MS_MAX } from "../model/job/pause.ts";
 import { hostAndPort, hostOf, isOnLoopback, partAt, privatePorts } from "./gang.ts";
@@ -41,7 +40,8 @@ export function rayEnvironment({ attempt }: LaunchInput): Readonly<Record<string
     // Ray checks each node every 3 s, and would give up on a paused one after five checks or 60 s (ray_config_def.h).
     RAY_health_check_failure_threshold: String(PAUSE_MS_MAX / 3_000),
     RAY_gcs_rpc_server_reconnect_timeout_s: String(PAUSE_MS_MAX / 1_000),
-    ...(supports(attempt, "frameworks") && { RAY_AUTH_MODE: "token", RAY_AUTH_TOKEN: attempt.launch.token }),
+    RAY_AUTH_MODE: "token",
+    RAY_AUTH_TOKEN: attempt.launch.token,
   };
 }
 

@@ -43,7 +43,7 @@ it.each<[string, readonly (readonly RdmaLink[])[], readonly (readonly string[])[
   ["all in one partition", twice([infiniBand("a:1", 0x800b, 0x7fff)]), null],
   ["all for a full and a limited member", [[infiniBand("a:1", 0x7fff)], [infiniBand("a:1", 0xffff)]], null],
   ["none for two limited members", twice([infiniBand("a:1", 0x7fff)]), [[], []]],
-  ["all if an older daemon names no keys", [[infiniBand("a:1", 0x800b)], [infiniBand("a:1")]], null],
+  ["all if a node names no keys", [[infiniBand("a:1", 0x800b)], [infiniBand("a:1")]], null],
   ["none if a node has lost its link", [[infiniBand("a:1")], []], [[], []]],
 ])("chooses the RDMA adapters for NCCL: %s", (_, nodes, used) => {
   expect(choose(nodes).ports).toEqual(used);

@@ -25,6 +25,6 @@ it.each<Toolkit>([
     const tasks = launch.kind === "launch" ? launch.tasks : [];
     return new Set(tasks.map(({ argv }) => argv.join(" ").includes("-x --ckpt last")));
   };
-  expect(areTold({ format: 3 })).toEqual(new Set([false]));
-  expect(areTold({ format: 3, from: {} as CheckpointRecord })).toEqual(new Set([true]));
+  expect(areTold({})).toEqual(new Set([false]));
+  expect(areTold({ from: {} as CheckpointRecord })).toEqual(new Set([true]));
 });

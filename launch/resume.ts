@@ -1,4 +1,3 @@
-import { supports } from "../model/format.ts";
 import type { Toolkit } from "../model/job/toolkit.ts";
 import { appendArguments } from "./append-arguments.ts";
 import type { CheckpointFolder, LaunchInput } from "./launch-input.ts";
@@ -31,7 +30,7 @@ export function planResumption(
   const told = (text: string): Toolkit => (words === "" ? toolkit : withWords(toolkit, text));
   const marked = spec.checkpointMark === undefined ? "" : EXPORT_MARKED;
   if (attempt.startsOver) return { toolkit, prelude: "", check: null };
-  if (supports(attempt, "attemptFormat") && (attempt.from ?? spec.resumeBucket) !== undefined)
+  if ((attempt.from ?? spec.resumeBucket) !== undefined)
     return { toolkit: told(words), prelude: `export ${RESUMED}=1; ${marked}`, check: null };
   if (checkpoint?.kind !== "shared" || (attempt.previous === null && resumes === undefined))
     return { toolkit, prelude: "", check: null };

@@ -1,4 +1,3 @@
-import { supports } from "../model/format.ts";
 import type { TensorFlow } from "../model/job/toolkit.ts";
 import { ranksOfPart, serversOfPart } from "../model/job/ranks.ts";
 import { hostAndPort, hostOf, isOnLoopback, partAt, privatePorts } from "./gang.ts";
@@ -41,7 +40,7 @@ export function tensorFlowCluster(
 ): TensorFlowCluster {
   const { spec, attempt } = input;
   const first = privatePorts(input) ?? PORT_FIRST;
-  const isOneMachine = isOnLoopback(attempt) && supports(attempt, "frameworks");
+  const isOneMachine = isOnLoopback(attempt);
   const taken = new Map<string, number>();
   const listenOn = (part: number): Member => {
     const host = hostOf(partAt(attempt, part));

@@ -30,11 +30,9 @@ describe("a TensorFlow job", () => {
   it("forms one cluster also if it is a plain command on each node", () => {
     const toolkit = { kind: "everyNode", commandLine: "python train.py", processesPerNode: null } as const;
     const worker = [expect.stringMatching(/:2222$/), expect.stringMatching(/:2222$/)];
-    expect(
-      tasksOf({ toolkit, nodes: 2, attempt: { format: 4 } })
-        .flat()
-        .map(configOf),
-    ).toEqual([0, 1].map((index) => ({ cluster: { worker }, task: { type: "worker", index } })));
+    expect(tasksOf({ toolkit, nodes: 2 }).flat().map(configOf)).toEqual(
+      [0, 1].map((index) => ({ cluster: { worker }, task: { type: "worker", index } })),
+    );
   });
 
   it("has its servers on the first nodes, and its workers from the first node on", () => {
@@ -118,8 +116,8 @@ describe("a TensorFlow job", () => {
     const parts = [1, 2].map((port) => ({ address: `127.0.0.1:${port}`, network }));
     const [[task] = []] = tasksOf({ toolkit: { ...tensorFlow, workerCount: 2 }, nodes: 2, parts });
     expect(task?.environment).toMatchObject({
-      AZ_BATCHAI_PS_HOSTS: "127.0.0.1:2222",
-      AZ_BATCHAI_WORKER_HOSTS: "127.0.0.1:2223,127.0.0.1:2224",
+      AZ_BATCHAI_PS_HOSTS: "127.0.0.1:13200",
+      AZ_BATCHAI_WORKER_HOSTS: "127.0.0.1:13201,127.0.0.1:13202",
     });
   });
 });
@@ -193,7 +191,7 @@ describe("a toolkit of Batch AI", () => {
       "what lies in the attempt's folder, which each node has elsewhere,",
       { kind: "chainer", script: { ...script, path: "$AZ_BATCHAI_JOB_TEMP/a.py" }, processCount: 2 },
       "mpirun",
-      `'python3' "$GPUMESH_ATTEMPT_DIR/"'work/a.py' --lr $LR`,
+      `'python3' "$GPUMESH_ATTEMPT_DIR/"'code/work/a.py' --lr $LR`,
     ],
   ])("%s starts on the first node", (_, toolkit, label, line) => {
     const [[task] = [], ...others] = tasksOf({ toolkit, nodes: 2 });

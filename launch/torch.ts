@@ -1,4 +1,3 @@
-import { supports } from "../model/format.ts";
 import { rankCount, ranksOfPart } from "../model/job/ranks.ts";
 import { hostAndPort, hostOf, partAt } from "./gang.ts";
 import type { LaunchInput } from "./launch-input.ts";
@@ -17,10 +16,8 @@ export function rendezvousEnvironment({ attempt }: LaunchInput): Readonly<Record
 }
 
 /** For programs that start their node's ranks themselves (Lightning's `LightningEnvironment.node_rank`). */
-export function nodeRank({ spec, attempt, partIndex }: LaunchInput): Readonly<Record<string, string>> {
-  return supports(attempt, "attemptFormat") && spec.toolkit.kind === "everyNode"
-    ? { NODE_RANK: String(partIndex) }
-    : {};
+export function nodeRank({ spec, partIndex }: LaunchInput): Readonly<Record<string, string>> {
+  return spec.toolkit.kind === "everyNode" ? { NODE_RANK: String(partIndex) } : {};
 }
 
 /** The rendezvous of a PyTorch job under Batch AI's names; empty for other jobs. */

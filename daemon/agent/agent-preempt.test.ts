@@ -1,3 +1,4 @@
+import { mkdirSync } from "node:fs";
 import { afterEach, expect, it, vi } from "vitest";
 import { until } from "../executor/testing/process-executor-harness.ts";
 import { ON_PREEMPT } from "./part/on-preempt.ts";
@@ -76,6 +77,8 @@ it("the command and the ranks pause with the lease", async () => {
 it("the next daemon knows when the grace period began, and when SIGTERM was sent", async () => {
   const { machine, leader, line, agent } = await connected(() => RUNS);
   const attempt = await attemptOf();
+  // The real executor makes the folder, which the node then names after the job.
+  mkdirSync(handleIn(machine).dir, { recursive: true });
   line.prepare(attempt, { ...jobSpec(1), checkpoint: { path: "steps", savedBy: "firstNode" } });
   line.start(attempt);
   await commandStarts(machine, "7.1");

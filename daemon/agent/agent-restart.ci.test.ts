@@ -9,6 +9,7 @@ import {
   commandsOf,
   JOB,
   jobSpec,
+  RUNS,
   SUCCEEDS,
 } from "./testing/agent.fixture.ts";
 import type { Machine } from "./testing/daemon.fixture.ts";
@@ -148,6 +149,33 @@ describe("a restarted daemon", () => {
     await daemonOn(machine, leader.member(1));
     await (await leader.connection()).reported("stopped");
     expect(await commandsOf(machine.executor, "7.1")).toEqual([]);
+  });
+
+  it("kills a part that cannot continue without an order, and starts nothing of one that was prepared", async () => {
+    const { machine, leader, agent, line } = await connected(() => ({ ...RUNS, onTerm: "ignore" }));
+    const [attempt, spec] = [await attemptOf(), jobSpec(1)];
+    line.prepare(attempt, spec);
+    line.start(attempt);
+    await commandStarts(machine, "7.1");
+    agent.stop();
+    const old = { ...attempt, format: 8 };
+    await leftInLedger(machine, await assignedEntry({ kind: "started", attempt: old }));
+    await leftInLedger(machine, await assignedEntry({ attempt: { ...old, number: 2 } }));
+    leader.acceptsRenewals = false;
+    const next = await daemonOn(machine, leader.member(1));
+    await expect.poll(() => next.parts()).toEqual([]);
+    expect([1, 2].map((number) => next.part(JOB, number)?.report())).toMatchObject([
+      { kind: "stopped", exits: [{ command: "task-0", code: 137, endedBy: "stopped" }] },
+      { kind: "stopped", exits: [] },
+    ]);
+    expect(await machine.executor.list()).toEqual([]);
+  });
+
+  it("refuses to prepare an attempt that cannot continue", async () => {
+    const { agent, line } = await connected();
+    line.prepare({ ...(await attemptOf()), format: 8 }, jobSpec(1));
+    await line.reported("refused");
+    expect(agent.parts()).toEqual([]);
   });
 
   it("ends and forgets a part that its ledger does not hold", async () => {

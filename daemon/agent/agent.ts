@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { upgradeAttempt } from "../../migration/upgrade-attempt.ts";
 import { NODE_FAULTS_MAX, type NodeFacts } from "../../model/node/node.ts";
 import type { PartReport } from "../../model/job/part-report.ts";
 import { jobId, type JobId, type Session } from "../../model/ids.ts";
@@ -189,7 +190,8 @@ export class Agent {
 
   /**
    * Continues the work of an earlier daemon. A part that was already ending has the rest of its grace period.
-   * A part whose records are gone ends at once, because nobody can say any more which of its processes run.
+   * A part whose records are gone ends at once, because nobody can say any more which of its processes run. So does
+   * one that cannot continue.
    */
   async #adopt(): Promise<void> {
     const found = new Map((await this.#options.executor.list()).map((part) => [part.part.id, part]));
@@ -203,7 +205,8 @@ export class Agent {
       this.#mayBeUnfenced ||= deadlineMs >= NEVER_MS && !part.isNeverFenced;
       const commands = there?.commands.filter((command) => command.state.kind !== "not-started") ?? [];
       part.adopt(commands.map(({ name }) => name));
-      if (there?.ended === true) this.#endPart(part, stopGraceMs(entry.spec));
+      if (entry.attempt.cannotContinue) this.#endPart(part, 0);
+      else if (there?.ended === true) this.#endPart(part, stopGraceMs(entry.spec));
       else if (there === undefined && entry.kind === "started") this.#endPart(part, 0);
       else if (entry.killAt !== undefined) this.#background(this.#preempt(part, stopGraceMs(entry.spec)));
       else if (entry.kind === "started") this.#waitingForLease.add(part);
@@ -325,6 +328,8 @@ export class Agent {
     if (this.#ledger.newestAttempt(job) > attempt.number) {
       return this.#bury(job, attempt.number, attempt.fence);
     }
+    if (upgradeAttempt(attempt).cannotContinue)
+      return this.#refuse(order, "this node cannot run an attempt that was placed before its upgrade");
     const spec = parseJobSpec(order.specJson);
     const partIndex = attempt.parts.findIndex((part) => part.node === this.#options.self);
     if (spec.kind === "malformed" || partIndex < 0) {

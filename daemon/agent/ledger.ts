@@ -3,6 +3,7 @@ import { mkdir, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setImmediate as pause } from "node:timers/promises";
 import { z } from "zod";
+import { upgradeAttempt } from "../../migration/upgrade-attempt.ts";
 import { shellWord } from "../../model/text/shell-word.ts";
 import { readDurable, writeDurablyInline } from "../../runtime/node-files.ts";
 import type { Attempt, ReportedExit, Fence, JobSpec } from "../../model/job/job.ts";
@@ -37,7 +38,7 @@ export interface AssignedEntry {
   readonly partIndex: number;
   /** How its commands ended; complete once the attempt has stopped. */
   readonly exits: readonly ReportedExit[];
-  /** The boot in which it started; absent in entries before 0.5.0. */
+  /** The boot in which it started; absent if unknown. */
   readonly bootId?: string;
   /** The end of a grace period that has begun with `onPreempt` (Unix ms). */
   readonly killAt?: number;
@@ -57,7 +58,7 @@ export interface AssignedEntry {
 export interface StopNotice {
   /** Unix ms. */
   readonly at: number;
-  /** When its savers got SIGTERM; absent while `onPreempt` runs, and in entries before 0.8.0. */
+  /** When its savers got SIGTERM; absent while `onPreempt` runs, or if unknown. */
   readonly sigtermAt?: number;
   /** `onPreempt` still ran then. */
   readonly isEarly?: true;
@@ -293,7 +294,7 @@ function parseEntry(text: string): LedgerEntry {
     kind: entry.kind,
     job: jobId(entry.job),
     spec: spec.value,
-    attempt: attempt.value,
+    attempt: upgradeAttempt(attempt.value),
     partIndex: entry.partIndex,
     exits: report.value.exits,
     ...(entry.bootId !== undefined && { bootId: entry.bootId }),

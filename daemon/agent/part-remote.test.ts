@@ -71,7 +71,12 @@ describe("remote commands of a part", () => {
     const entry = node.ledger.get("7.1");
     if (entry?.kind !== "stopped") throw new Error("it is not stopped");
     expect(entry.exits.map(({ command }) => command).toSorted()).toEqual(["rsh-0002", "task-0"]);
-    expect(node.part.report()).toEqual({ kind: "stopped", exits: entry.exits });
+    expect(node.part.report()).toEqual({
+      kind: "stopped",
+      exits: entry.exits,
+      savers: "killed",
+      noResults: true,
+    });
   });
 
   it("that fail by themselves do not end the job: their caller decides", async () => {

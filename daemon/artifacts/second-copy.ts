@@ -1,7 +1,6 @@
 import type { RequestOf } from "../../proto/unary.ts";
 import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
-import { supports } from "../../model/format.ts";
 import { callPeer, type MemberCalls } from "../mesh/call-peer.ts";
 import { LeaderClient, type MeshAccess } from "../mesh/leader-client.ts";
 import type { Directory } from "../mesh/members/directory.ts";
@@ -31,7 +30,7 @@ export async function makeSecondCopy<Name extends keyof MemberCalls>(
   if (others.length === 0) return [self];
   const { nodes } = await new LeaderClient(peers, leaderName)
     .call(ASK_MS_MAX, "peer.placeArtifact", { id })
-    // There is no leader, or an older one.
+    // There is no leader.
     .catch(() => ({ nodes: preferred(others, id).slice(0, NODES_TRIED_MAX) }));
   for (const node of nodes)
     try {
@@ -42,12 +41,4 @@ export async function makeSecondCopy<Name extends keyof MemberCalls>(
       log(`upload ${id} was not copied: ${errorMessage(error)}`, "warn");
     }
   return [self];
-}
-
-/** Whether an upload may use BLAKE3. Without a leader's answer it takes SHA-256, which every node understands. */
-export function takesBlake3({ peers, leaderName }: MeshAccess): Promise<boolean> {
-  return new LeaderClient(peers, leaderName).call(ASK_MS_MAX, "peer.placeArtifact", { id: "upload" }).then(
-    (mesh) => supports(mesh, "blake3"),
-    () => false,
-  );
 }

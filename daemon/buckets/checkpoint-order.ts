@@ -12,7 +12,7 @@ export interface BucketCheckpoint {
   readonly number: number;
   /** Such as `20261230T071500Z`. */
   readonly takenAt: string;
-  /** Empty while it is written. Exports before 0.6.0 have only `complete`. */
+  /** Empty while it is written. A stored export may have only `complete`. */
   readonly markers: readonly Marker[];
 }
 

@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorMessage } from "../../runtime/errors.ts";
-import { supports } from "../../model/format.ts";
 import type { CheckpointRecord } from "../../model/job/checkpoint.ts";
 import { entryKey, type AssignedEntry } from "../agent/ledger.ts";
 import type { CheckpointLocation, JobCheckpoints, RestoreProgress } from "../agent/part/job-storage.ts";
@@ -30,21 +29,12 @@ export class Checkpoints implements JobCheckpoints {
   readonly replicated: ReplicatedDirectories;
   readonly #options: CheckpointsOptions;
   readonly #shared: SharedDirectories;
-  readonly #legacy: Directories;
   readonly #restore: CheckpointRestore;
 
   constructor(options: CheckpointsOptions) {
     this.#options = options;
     this.replicated = new ReplicatedDirectories(options);
     this.#shared = new SharedDirectories(options);
-    this.#legacy = {
-      watch: (place) => options.legacy.copy(place),
-      finish: ({ entry }) =>
-        options.legacy.finish(
-          entry,
-          entry.exits.every(({ code, endedBy }) => code === 0 && endedBy === "itself"),
-        ),
-    };
     this.#restore = new CheckpointRestore(options, (place) => this.replicated.open(place));
   }
 
@@ -115,8 +105,7 @@ export class Checkpoints implements JobCheckpoints {
     );
   }
 
-  #findStorage({ kind, entry }: CheckpointLocation): Directories {
-    if (kind === "external") return this.#shared;
-    return supports(entry.attempt, "trees") ? this.replicated : this.#legacy;
+  #findStorage({ kind }: CheckpointLocation): Directories {
+    return kind === "external" ? this.#shared : this.replicated;
   }
 }

@@ -10,7 +10,7 @@ function report(code: status): ReturnType<typeof reportCheckpoint> {
   const answer = (_: unknown, __: unknown, done: (error: Error | null, reply: object) => void): void =>
     done(tries === 2 ? Object.assign(new Error("refused"), { code }) : null, {
       stepsJson: "[]",
-      candidates: ["n2"],
+      partnersJson: '[["n2"]]',
       hasAllNodes: true,
     });
   const peers = { connection: () => ({ peer: { reportCheckpoint: answer } }) };

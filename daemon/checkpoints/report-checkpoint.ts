@@ -27,7 +27,6 @@ export async function reportCheckpoint(
   readonly steps: readonly CheckpointRecord[];
   readonly partners: readonly (readonly string[])[];
   readonly hasAllNodes: boolean;
-  readonly readsLabels: boolean;
 }> {
   const request = {
     jobId: job,
@@ -40,9 +39,8 @@ export async function reportCheckpoint(
   const reply = await leader.callIdempotent(CALL_MS_MAX, "peer.reportCheckpoint", request);
   return {
     steps: JSON.parse(reply.stepsJson) as CheckpointRecord[],
-    partners: rest.savedBytes ? (JSON.parse(reply.partnersJson) as string[][]) : [reply.candidates],
+    partners: JSON.parse(reply.partnersJson) as string[][],
     hasAllNodes: reply.hasAllNodes,
-    readsLabels: reply.readsLabels,
   };
 }
 

@@ -233,7 +233,7 @@ export interface CommandExit {
   readonly startedAtMs: number;
   readonly endedAtMs: number;
   readonly reason: string | null;
-  /** The processes that have caught TERM at a stop; absent if none was sent, and from the shim of an older release. */
+  /** The processes that have caught TERM at a stop; absent if none was sent, or if the shim has recorded none. */
   readonly savers?: readonly SaverExit[];
 }
 

@@ -37,7 +37,7 @@ const END_MS_MAX = 10_000;
 export interface PartRecord extends PartHandle {
   readonly deadlineFile: string;
   readonly setup: PartSetup;
-  /** What the disk had free when the part was first opened; absent in records of earlier versions. */
+  /** What the disk had free when the part was first opened; absent if unknown. */
   readonly freeBefore?: { readonly mib: number; readonly files: number };
 }
 
@@ -98,7 +98,7 @@ export class PartFolder {
    * That is no proof that the part is gone. The agent's ledger holds its GPUs until `endPart` finds no process.
    */
   record(): PartRecord | undefined {
-    // Records of earlier versions have no setup.
+    // A stored record may have no setup.
     const parse = (text: string): PartRecord => ({
       setup: {},
       ...(JSON.parse(text) as Omit<PartRecord, "setup">),

@@ -27,7 +27,7 @@ export class Exporter {
   constructor(stores: Stores, scratch: string) {
     this.#stores = stores;
     this.#worker.nice = NICE;
-    // An upgrade from gpumesh 0.4 may have interrupted an export.
+    // An interrupted export of gpumesh 0.4 leaves this folder on the disk.
     rm(join(scratch, "export-staging"), { recursive: true, force: true }).catch((error: unknown) =>
       stores.mesh.log(errorMessage(error), "warn"),
     );

@@ -56,7 +56,7 @@ function configLine([name, value]: readonly [string, string]): string {
   return value === "" ? "" : `${name} = \`${value}\`\n`;
 }
 
-/** Takes over the cache of a mount that a daemon from before format 3 has made, such as `vfs/volume{Ab3_x}`. */
+/** Takes over a cache whose name has the hash of its options, such as `vfs/volume{Ab3_x}`. */
 function adoptHashedCache(cache: string): void {
   for (const folder of [join(cache, "vfs"), join(cache, "vfsMeta")]) {
     const [only, ...others] = existsSync(folder) ? readdirSync(folder) : [];

@@ -34,8 +34,6 @@ const EXEMPT = new Set(
     "checkpoints/restoring/restore-directory",
     // It repeats a running program's own deletions on the other nodes of its gang.
     "checkpoints/snapshots/checkpoint-directory",
-    // Attempts from before format 3 replace their checkpoints themselves.
-    "artifacts/blobs/blob-store",
   ].map((name) => `daemon/${name}.ts`),
 );
 

@@ -2,7 +2,6 @@ import type { Logger } from "../../../runtime/logger.ts";
 import { surveyWithoutAnswer, whyNoNetwork } from "../../../launch/choose-network.ts";
 import { hostOf } from "../../../launch/gang.ts";
 import { mustTalk, networkNeed } from "../../../launch/needs-network.ts";
-import { supports } from "../../../model/format.ts";
 import type { Attempt } from "../../../model/job/job.ts";
 import { isUnderMpirun } from "../../../model/job/ranks.ts";
 import {
@@ -89,7 +88,7 @@ async function surveyGang(
       return prober === undefined ? [] : { ...node, prober };
     });
     if (need === "rdma") return await surveyRdma(surveyed);
-    return await surveyNetworks(surveyed, supports(attempt, "ncclLinkLocal"));
+    return await surveyNetworks(surveyed);
   } finally {
     own.close();
   }

@@ -91,11 +91,10 @@ describe("a gang whose network has the second address of a card", () => {
   });
 
   it.each([
-    ["those do not connect", pair(allBut(first.address, "10.0.0.0", "fe80::1")), true],
-    ["the interfaces have different indexes", pair(noOtherSubnet, [2, 3]), true],
-    ["the mesh has older daemons", pair(noOtherSubnet), false],
-  ])("only warns if %s", async (_, nodes, allowsLinkLocal) => {
-    const { survey, interfaces } = await surveyNetworks(nodes, allowsLinkLocal);
+    ["those do not connect", pair(allBut(first.address, "10.0.0.0", "fe80::1"))],
+    ["the interfaces have different indexes", pair(noOtherSubnet, [2, 3])],
+  ])("only warns if %s", async (_, nodes) => {
+    const { survey, interfaces } = await surveyNetworks(nodes);
     expect(chosenNetwork(survey)?.name).toBe(fast);
     expect(JSON.stringify(interfaces)).not.toMatch(/linkLocal/i);
     expect(survey.at(-1)?.reason).toContain("NCCL will fail");
@@ -136,7 +135,7 @@ describe("a gang with RoCE ports", () => {
     ["a node was only busy", wire((call, round) => round > 1 || oneDead(call)), 0],
     ["each has a subnet of its own", wire(oneDead, (node, port) => ({ cidr: `10.2.${port}.${node}/32` })), 0],
     ["all share one subnet", wire(oneDead, () => ({ cidr: "10.2.0.0/16" })), 0],
-    ["an older daemon names no addresses", wire(oneDead, (node) => (node === 3 ? { address: "" } : {})), 0],
+    ["a node names no addresses", wire(oneDead, (node) => (node === 3 ? { address: "" } : {})), 0],
     ["a firewall may close all rails", wire(() => false), 2],
     ["only a slower rail passes", wire(oneDead, (_, port) => ({ rateGbps: port === 0 ? 100 : 400 })), 1],
   ])("keeps all ports if %s", async (_, { nodes }, warnings) => {

@@ -21,13 +21,8 @@ export interface Surveyed {
 /**
  * Has the nodes call each other on the network that is probably the best. If it does not connect them, they repeat the
  * calls that failed, because a node may have been busy. At the same time they try all other networks.
- *
- * @param allowsLinkLocal whether all daemons know `ncclLinkLocal`
  */
-export async function surveyNetworks(
-  nodes: readonly SurveyedNode[],
-  allowsLinkLocal = true,
-): Promise<Surveyed> {
+export async function surveyNetworks(nodes: readonly SurveyedNode[]): Promise<Surveyed> {
   const known = nodes.map(({ prober, ...node }) => ({ ...node, interfaces: prober.interfaces }));
   const networks = networksOf(known);
   const pairs = probePlan(nodes.length, Math.max(1, networks.usable.length));
@@ -35,7 +30,7 @@ export async function surveyNetworks(
   const first = await tryNetworks(nodes, trials.slice(0, 1));
   const failed = failedTrials(first);
   const tried = failed.length === 0 ? first : await tryNetworks(nodes, [...failed, ...trials.slice(1)]);
-  return withRdma(nodes, await chooseForNccl(nodes, networks, tried, allowsLinkLocal));
+  return withRdma(nodes, await chooseForNccl(nodes, networks, tried));
 }
 
 /**
@@ -47,7 +42,6 @@ async function chooseForNccl(
   nodes: readonly SurveyedNode[],
   networks: Networks,
   tried: readonly TriedNetwork[],
-  allowsLinkLocal: boolean,
 ): Promise<Surveyed> {
   const survey = chooseNetwork(nodes, networks, tried);
   const best = tried.find(connects)?.network;
@@ -66,7 +60,7 @@ async function chooseForNccl(
     return { survey: chooseNetwork(nodes, networks, newestFirst), interfaces: next.interfaces };
   }
 
-  const linkLocal = allowsLinkLocal ? linkLocalForNccl(best) : null;
+  const linkLocal = linkLocalForNccl(best);
   const hasLinkLocal = linkLocal !== null && (await tryTwice(nodes, [linkLocal])).every(connects);
   return {
     survey: [...survey, warnOfNcclAddresses(nodes, unsuitable, hasLinkLocal)],

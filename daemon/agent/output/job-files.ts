@@ -15,7 +15,6 @@ import {
   USAGE_FOLDER_NAME,
 } from "../../../launch/layout.ts";
 import { hasCodeFolder } from "../../../model/job/code-folder.ts";
-import { supports } from "../../../model/format.ts";
 import { isFolderOfFirstNode, SHARED_FOLDER_NAME } from "../../../launch/shared-folder.ts";
 import type { FilePiece } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
 import type { JobFiles } from "../../../proto/gen/gpumesh/v1/JobFiles.ts";
@@ -88,8 +87,7 @@ export function writtenFolders(places: JobPlaces, entry: AssignedEntry) {
     add(`outputs/${id}`, environment[`GPUMESH_OUTPUT_${id}`]);
 
   if (isCodeLinked(entry, dir)) return written;
-  const listsShared =
-    supports(entry.attempt, "tmpResults") && !isFolderOfFirstNode(entry.spec, entry.attempt);
+  const listsShared = !entry.attempt.omitsTmpAndShared && !isFolderOfFirstNode(entry.spec, entry.attempt);
   const ofMesh = [
     ...DAEMON_NAMES,
     tmpFolderName(entry),

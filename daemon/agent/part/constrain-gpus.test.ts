@@ -3,9 +3,9 @@ import { chmodSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { Attempt } from "../../../model/job/job.ts";
-import { canMount } from "../../executor/processes/own-mounts.ts";
+import { canMount, mountsPropagate } from "../../executor/processes/own-mounts.ts";
 import { ProcessHarness } from "../../executor/testing/process-executor-harness.ts";
-import { assignedEntry, gpu } from "../testing/agent.fixture.ts";
+import { assignedEntry, gpu, jobSpec } from "../testing/agent.fixture.ts";
 import { constrainGpus } from "./constrain-gpus.ts";
 
 describe.skipIf(!canMount())("a job with one of three GPUs (as root that can mount)", () => {
@@ -34,8 +34,9 @@ describe.skipIf(!canMount())("a job with one of three GPUs (as root that can mou
     more: Partial<Attempt>,
     known = gpus,
     own = ["GPU-2"],
+    spec = jobSpec(1),
   ): Promise<ReturnType<typeof constrainGpus>> {
-    const entry = await assignedEntry();
+    const entry = await assignedEntry({ spec });
     const parts = entry.attempt.parts.map((part) => ({ ...part, gpus: own, gpuIndexes: [2] }));
     return constrainGpus(
       { ...entry, attempt: { ...entry.attempt, parts, ...more } },
@@ -46,7 +47,7 @@ describe.skipIf(!canMount())("a job with one of three GPUs (as root that can mou
   }
 
   it.each(["root", "nobody"])("can open only that one as %s, and knows it as number 0", async (user) => {
-    const { deniedDevices, attempt } = await plan({ format: 3 });
+    const { deniedDevices, attempt } = await plan({});
     expect(attempt.parts[0]?.gpuIndexes).toEqual([0]);
     const part = await harness.openPart({ user, deniedDevices });
     const command = {
@@ -61,7 +62,7 @@ describe.skipIf(!canMount())("a job with one of three GPUs (as root that can mou
   });
 
   it("cannot open a lost GPU that the daemon has never seen", async () => {
-    const { deniedDevices } = await plan({ format: 3 }, gpus.slice(1));
+    const { deniedDevices } = await plan({}, gpus.slice(1));
     expect(deniedDevices.toSorted()).toEqual([`${prefix}1`, `${prefix}2`]);
   });
 
@@ -72,28 +73,34 @@ describe.skipIf(!canMount())("a job with one of three GPUs (as root that can mou
       memoryMiB: null,
     }));
     for (const path of mig.flatMap(({ uuid }) => migFiles(uuid) ?? [])) writeFileSync(path, "");
-    const { deniedDevices } = await plan({ format: 3 }, [{ ...gpu(2), minorNumber: 0, mig }], ["MIG-a1"]);
+    const { deniedDevices } = await plan({}, [{ ...gpu(2), minorNumber: 0, mig }], ["MIG-a1"]);
     expect(deniedDevices.map((path) => basename(path)).join(" ")).toBe("nvidia1 nvidia2 MIG-a2 MIG-b MIG-b1");
   });
 
-  it("cannot open a lost GPU even if its pool leaves the others open, or else is refused", async () => {
+  it("cannot open a lost GPU even if its pool leaves the others open", async () => {
     const known = gpus.map((one) => (one.index === 0 ? { ...one, isLost: true as const } : one));
-    const open = { format: 3, pool: { version: 1, constrainGpus: false } } as const;
+    const open = { pool: { version: 1, constrainGpus: false } } as const;
     const two = ["GPU-1", "GPU-2"];
     expect(await plan(open, known, two)).toMatchObject({
       deniedDevices: [`${prefix}${known[0]?.minorNumber}`],
       refusal: null,
     });
-    expect((await plan({}, known, two)).refusal).toContain("cannot be hidden");
-    expect((await plan({}, known)).refusal).toBeNull();
-    expect((await plan({ format: 3 }, known, two)).refusal).toBeNull();
+    expect((await plan({}, known, two)).refusal).toBeNull();
   });
 
-  it.each([
-    ["its pool says so", { format: 3, pool: { version: 1, constrainGpus: false } }],
-    ["the mesh has an older format", {}],
-  ] as const)("keeps all files and the node's numbers if %s", async (_, more) => {
-    const { deniedDevices, attempt } = await plan(more);
+  it.skipIf(mountsPropagate())(
+    "is refused if it has several GPUs, and a lost one cannot be hidden",
+    async () => {
+      const known = gpus.map((one) => (one.index === 0 ? { ...one, isLost: true as const } : one));
+      // A mount namespace would hide what a preparation mounts.
+      const spec = { ...jobSpec(1), preparation: "true" };
+      expect((await plan({}, known, ["GPU-1", "GPU-2"], spec)).refusal).toContain("cannot be hidden");
+      expect((await plan({}, known, ["GPU-2"], spec)).refusal).toBeNull();
+    },
+  );
+
+  it("keeps all files and the node's numbers if its pool says so", async () => {
+    const { deniedDevices, attempt } = await plan({ pool: { version: 1, constrainGpus: false } });
     expect([deniedDevices, attempt.parts[0]?.gpuIndexes]).toEqual([[], [2]]);
   });
 });

@@ -1,7 +1,6 @@
 import { existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { LaunchInput } from "../../../launch/launch-input.ts";
-import { supports } from "../../../model/format.ts";
 import type { Attempt } from "../../../model/job/job.ts";
 import { cudaIndexes, isOn, type Gpu } from "../../../model/node/inventory.ts";
 import { canMount, mountsPropagate } from "../../executor/processes/own-mounts.ts";
@@ -42,7 +41,7 @@ export function constrainGpus(
   const isConstrained = hidesOthers && deniedDevices.length > 0;
   const gpuIndexes = cudaIndexes(isConstrained ? own : gpus, part?.gpus ?? []);
   // A MIG device has no number.
-  const mayNumber = supports(attempt, "gpuNumbers") && !spec.gpuUuids && !gpuIndexes.includes(-1);
+  const mayNumber = !spec.gpuUuids && !gpuIndexes.includes(-1);
   // The leader has numbered only the GPUs that it knows.
   const isRenumbered =
     part?.gpuIndexes === undefined
@@ -88,8 +87,7 @@ function whyNcclFails({ spec, attempt }: AssignedEntry, [lost]: readonly string[
   return `the lost GPU ${lost} cannot be hidden from this job, so NCCL would fail: reboot the node`;
 }
 
-function canConstrain({ spec, attempt }: AssignedEntry): boolean {
-  if (!supports(attempt, "attemptFormat")) return false;
+function canConstrain({ spec }: AssignedEntry): boolean {
   // A container has only the job's GPUs.
   if (spec.container !== undefined || !canMount()) return false;
   // An operator's preparation may mount something for the tasks, which a mount namespace must not hide.

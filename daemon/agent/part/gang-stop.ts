@@ -1,55 +1,33 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { supports } from "../../../model/format.ts";
-import { isUnderMpirun } from "../../../model/job/ranks.ts";
+import type { PartHandle } from "../../executor/executor.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import type { PartCommands } from "./part-commands.ts";
 import type { PartContext } from "./part-context.ts";
-import type { PartPlan } from "./part-plan.ts";
-import { RankMark } from "./rank-mark.ts";
 
 const LOOK_EVERY_MS = 100;
-
-/** How the processes of a part that wait for the gang's savers are held and released. */
-interface Hold {
-  begin(): unknown;
-  haveSaversEnded(): boolean | Promise<boolean>;
-  release(): unknown;
-}
 
 /**
  * A node's side of the last step of a stop (shim/stop.sh). It tells the leader when its savers have ended, and releases the other processes
  * once the leader says that those of all nodes have. The next daemon repeats both.
  */
 export class GangStop {
-  readonly #context: Pick<PartContext, "onActivity" | "log">;
-  readonly #hold: Hold | null;
+  readonly #context: Pick<PartContext, "executor" | "onActivity" | "log">;
+  readonly #handle: PartHandle;
+  readonly #commands: Pick<PartCommands, "ofJob" | "watching">;
   readonly #isAlone: boolean;
-  readonly #watching: AbortSignal;
   #begun: Promise<unknown> | null = null;
   #haveSaversEnded = false;
 
   constructor(
     context: Pick<PartContext, "executor" | "onActivity" | "log">,
-    { spec, attempt }: Pick<AssignedEntry, "spec" | "attempt">,
-    { handle, owner }: Pick<PartPlan, "handle" | "owner">,
+    { attempt }: Pick<AssignedEntry, "attempt">,
+    handle: PartHandle,
     commands: Pick<PartCommands, "ofJob" | "watching">,
   ) {
-    const { executor } = context;
-    const mark = new RankMark(handle.dir, owner);
-    const ofShims: Hold = {
-      begin: () => executor.holdStop(handle, true),
-      haveSaversEnded: () => commands.ofJob().every((name) => executor.haveSaversEnded(handle, name)),
-      release: () => executor.holdStop(handle, false),
-    };
-    const ofRanks: Hold = {
-      begin: () => mark.tell("told"),
-      haveSaversEnded: () => mark.haveAllEnded(),
-      release: () => mark.tell("over"),
-    };
     this.#context = context;
-    this.#hold = supports(attempt, "resumeChoice") ? ofShims : isUnderMpirun(spec) ? ofRanks : null;
+    this.#handle = handle;
+    this.#commands = commands;
     this.#isAlone = attempt.parts.length === 1;
-    this.#watching = commands.watching;
   }
 
   /** Whether the leader must know that this node's savers have ended. */
@@ -59,20 +37,23 @@ export class GangStop {
 
   /** To be awaited before SIGTERM. Safe to repeat. Never rejects: the end of the grace period ends all processes in any case. */
   async begin(isOverOnAllNodes: boolean): Promise<void> {
-    const hold = this.#hold;
-    if (hold === null) return;
     if (this.#begun === null) {
-      this.#begun = this.#try(() => hold.begin());
-      void this.#begun.then(() => this.#try(() => this.#awaitSavers(hold)));
+      this.#begun = this.#try(() => this.#hold(true));
+      void this.#begun.then(() => this.#try(() => this.#awaitSavers()));
     }
     await this.#begun;
-    if (isOverOnAllNodes) await this.#try(() => hold.release());
+    if (isOverOnAllNodes) await this.#try(() => this.#hold(false));
   }
 
-  async #awaitSavers(hold: Hold): Promise<void> {
-    while (!this.#watching.aborted && !(await hold.haveSaversEnded()))
+  #hold(isHeld: boolean): void {
+    this.#context.executor.holdStop(this.#handle, isHeld);
+  }
+
+  async #awaitSavers(): Promise<void> {
+    const hasEnded = (name: string): boolean => this.#context.executor.haveSaversEnded(this.#handle, name);
+    while (!this.#commands.watching.aborted && !this.#commands.ofJob().every(hasEnded))
       await sleep(LOOK_EVERY_MS, undefined, { ref: false });
-    if (this.#isAlone) return void (await hold.release());
+    if (this.#isAlone) return this.#hold(false);
     this.#haveSaversEnded = true;
     this.#context.onActivity?.();
   }

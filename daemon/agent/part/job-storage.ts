@@ -1,5 +1,4 @@
 import type { Code, Items } from "../../../model/job/job.ts";
-import type { CheckpointRecord } from "../../../model/job/checkpoint.ts";
 import type { JobWarningKind } from "../../../model/job/job-warning.ts";
 import type { MadeResults } from "../../artifacts/results/made-results.ts";
 import type { AssignedEntry } from "../ledger.ts";
@@ -56,21 +55,6 @@ export interface WantedCopy {
   readonly bytes: number;
 }
 
-/** The folder in which an attempt saves steps of its work. */
-export interface LegacyCheckpointFolder {
-  readonly entry: AssignedEntry;
-  readonly folder: string;
-  /** Where steps are held while they are copied; on the same file system, and removed with the attempt. */
-  readonly held: string;
-  /** The file that the job touches when it has saved. */
-  readonly mark: string;
-  readonly user: string | undefined;
-}
-
-export interface WantedCheckpoint extends Wanted, LegacyCheckpointFolder {
-  readonly step: CheckpointRecord;
-}
-
 /** What the mesh keeps for jobs and what their nodes mount, as a part uses it. */
 export interface JobStorage {
   /** Puts a copy of the job's uploaded code on this node. Safe to repeat. */
@@ -121,7 +105,11 @@ export interface FolderReports {
 }
 
 /** An attempt's checkpoint directory, by the daemon's paths. */
-export interface CheckpointLocation extends LegacyCheckpointFolder, CheckpointFolder {
+export interface CheckpointLocation extends CheckpointFolder {
+  readonly entry: AssignedEntry;
+  /** The file that the job touches when it has saved. */
+  readonly mark: string;
+  readonly user: string | undefined;
   readonly attemptDir: string;
   /** For how long the ranks have not been paused; 0 while they are. */
   readonly runningMs: () => number;

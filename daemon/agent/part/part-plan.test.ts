@@ -9,8 +9,8 @@ import { planPart } from "./part-plan.ts";
 afterEach(cleanUp);
 
 it.skipIf(process.getuid?.() !== 0).each([
-  ["uses the short paths", 0, "short/jobs/7.1/tmp", "short/bin/rsh"],
-  ["does not use them if others could move the data folder", 4321, "of/data/jobs/7.1/tmp", "bin/rsh"],
+  ["uses the short paths", 0, "short/jobs/7.1/.gm", "short/bin/rsh"],
+  ["does not use them if others could move the data folder", 4321, "of/data/jobs/7.1/.gm", "bin/rsh"],
 ])("a container of another user %s (as root)", async (_, owner, tmp, program) => {
   const folder = temporaryFolder();
   const jobsDir = join(folder, "of/data/jobs");
@@ -42,46 +42,42 @@ it.skipIf(process.getuid?.() !== 0).each<readonly [Partial<JobSpec>, string]>([
 
 const withInputs = { inputsFrom: [jobId(1)] };
 
-it.each<readonly [string, Partial<JobSpec>, { readonly format?: number }, string]>([
-  ["a job with files", withInputs, { format: 3 }, "/run/gm/7/code"],
-  [
-    "a resumed job",
-    { ...withInputs, resumes: { job: jobId(5), first: jobId(2) } },
-    { format: 3 },
-    "/run/gm/2/code",
-  ],
-  ["an empty job", {}, { format: 3 }, "/data/jobs/7.1"],
-  ["an attempt of an older format", withInputs, {}, "/data/jobs/7.1/code"],
-])("gives %s its working directory", async (_, more, format, workingDirectory) => {
+it.each<readonly [string, Partial<JobSpec>, string]>([
+  ["a job with files", withInputs, "/run/gm/7/code"],
+  ["a resumed job", { ...withInputs, resumes: { job: jobId(5), first: jobId(2) } }, "/run/gm/2/code"],
+  ["an empty job", {}, "/data/jobs/7.1/code"],
+])("gives %s its working directory", async (_, more, workingDirectory) => {
   const paths = { rshProgram: "/rsh", path: "/bin", home: "/root", viewRoot: "/run/gm" };
   const entry = await assignedEntry({ spec: { ...jobSpec(1), container: { image: "small" }, ...more } });
-  const attempt = { ...entry.attempt, ...format };
-  const plan = planPart({ jobsDir: "/data/jobs", paths, runAs: undefined }, { ...entry, attempt });
+  const plan = planPart({ jobsDir: "/data/jobs", paths, runAs: undefined }, entry);
   expect(plan.jobLaunch).toMatchObject({ workingDirectory });
   expect(plan.launch).toMatchObject({ logDirectory: "/data/jobs/7.1/logs" });
 });
 
 it.each([
-  ["folder", "d", "/sets/$SET", 6, "/sets/b"],
-  ["s3", "d", "bucket/$SET/$GPUMESH_JOB_ID", 6, "bucket/b/7"],
-  ["azureBlob", "d", "$web/$SET", 6, "$web/b"],
-  ["smb", "d", "server/c$/$SET", 6, "server/c$/b"],
-  ["folder", "d", "/$SET/a$unset", 6, "/b/a$unset"],
-  ["command", "d", "mount $SET", 6, "mount $SET"],
-  ["s3", ".pool/d", "bucket/$SET", 6, "bucket/$SET"],
-  ["s3", "d", "bucket/$SET", 5, "bucket/$SET"],
-] as const)("the %s volume %s at %s gives in format %i: %s", async (kind, path, source, format, result) => {
-  const paths = { rshProgram: "/rsh", path: "/bin", home: "/root" };
-  const spec = {
-    ...jobSpec(1),
-    environment: [{ name: "SET", value: "b" }],
-    volumes: [{ kind, path, source }],
-  };
-  const entry = await assignedEntry({ spec });
-  const attempt = { ...entry.attempt, format };
-  const { launch, volumes } = planPart(
-    { jobsDir: "/data/jobs", paths, runAs: undefined },
-    { ...entry, attempt },
-  );
-  expect(launch.kind === "refused" ? launch.reason : volumes[0]?.source).toContain(result);
-});
+  ["folder", "d", "/sets/$SET", {}, "/sets/b"],
+  ["s3", "d", "bucket/$SET/$GPUMESH_JOB_ID", {}, "bucket/b/7"],
+  ["azureBlob", "d", "$web/$SET", {}, "$web/b"],
+  ["smb", "d", "server/c$/$SET", {}, "server/c$/b"],
+  ["folder", "d", "/$SET/a$unset", {}, "/b/a$unset"],
+  ["command", "d", "mount $SET", {}, "mount $SET"],
+  ["s3", ".pool/d", "bucket/$SET", {}, "bucket/$SET"],
+  ["s3", "d", "bucket/$SET", { hasLiteralVolumes: true }, "bucket/$SET"],
+] as const)(
+  "the %s volume %s at %s of an attempt with %j gives: %s",
+  async (kind, path, source, facts, result) => {
+    const paths = { rshProgram: "/rsh", path: "/bin", home: "/root" };
+    const spec = {
+      ...jobSpec(1),
+      environment: [{ name: "SET", value: "b" }],
+      volumes: [{ kind, path, source }],
+    };
+    const entry = await assignedEntry({ spec });
+    const attempt = { ...entry.attempt, ...facts };
+    const { launch, volumes } = planPart(
+      { jobsDir: "/data/jobs", paths, runAs: undefined },
+      { ...entry, attempt },
+    );
+    expect(launch.kind === "refused" ? launch.reason : volumes[0]?.source).toContain(result);
+  },
+);

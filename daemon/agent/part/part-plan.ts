@@ -19,7 +19,6 @@ import { isLabel } from "../../../launch/nccl-interface.ts";
 import type { NetworkInterface } from "../../../model/node/inventory.ts";
 import { interfacesOf, reachable } from "../../hardware/host.ts";
 import { absolutePath, isGrafted, placeOfData } from "../../../launch/data-places.ts";
-import { supports } from "../../../model/format.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
 import {
   FIRST_PART_FOLDER,
@@ -67,8 +66,6 @@ export interface PartPlan extends Omit<StablePaths, "view"> {
   readonly hasPoolSettings: boolean;
   /** Why the part cannot use its GPUs even if they are free; null if it can. */
   readonly gpuRefusal: string | null;
-  /** All nodes move the bytes of their folders on raw streams. */
-  readonly hasRawStreams: boolean;
   /** The folders that are linked to their paths, because this node cannot mount. */
   readonly links: readonly FolderMount[];
   /** The data sets that are copied into the attempt's folder, because nothing else would protect the node's cache. */
@@ -198,7 +195,6 @@ export function planPart(
     copies: planCopies(spec, paths, jobPaths),
     dataPaths: jobPaths,
     gpuRefusal: refusal,
-    hasRawStreams: supports(attempt, "sharedFolder"),
     hasPoolSettings: attempt.pool !== undefined,
   };
 }
@@ -211,7 +207,7 @@ function planLaunch(
 ): Pick<PartPlan, "launch" | "volumes"> {
   if (forbidden !== null) return { launch: { kind: "refused", reason: forbidden }, volumes };
   const launch = launchPart(input);
-  if (launch.kind === "refused" || !supports(input.attempt, "volumeVariables")) return { launch, volumes };
+  if (launch.kind === "refused" || input.attempt.hasLiteralVolumes) return { launch, volumes };
   const expanded = expandVolumes(volumes, launch.environment);
   return expanded.kind === "refused" ? { launch: expanded, volumes } : { launch, volumes: expanded.volumes };
 }

@@ -109,7 +109,7 @@ export class PartRunner implements GpuHolder {
     this.#preparation = new Preparation(context, plan, secrets, this, () => this.#releaseEarly());
     const onExit = (exit: ReportedExit): void => this.#exited(exit);
     this.#commands = new PartCommands({ context, plan, entry, secrets, onExit });
-    this.#gangStop = new GangStop(context, entry, plan, this.#commands);
+    this.#gangStop = new GangStop(context, entry, plan.handle, this.#commands);
     const pace = stopsOnlyAtMark(entry.spec) ? "prompt" : "lazy";
     this.marks = new CheckpointWatch(plan.handle.dir, (saved) => this.#setReport(saved), pace);
     this.#hangs = new HangWatch(context.executor, plan.handle, entry, {

@@ -5,7 +5,6 @@ import type { PartActivity } from "../../../proto/gen/gpumesh/v1/PartActivity.ts
 import type { PartStatus } from "../../../proto/gen/gpumesh/v1/PartStatus.ts";
 import type { AssignedEntry, LedgerEntry } from "../ledger.ts";
 import type { PartRunner } from "./part-runner.ts";
-import { supports } from "../../../model/format.ts";
 
 /** Limit in characters for the reports on stopped attempts in a hello. The leader asks for the others. */
 const HELLO_STOPPED_LENGTH_MAX = 131_072;
@@ -38,7 +37,6 @@ export function statusesOf(
 
 /** The report on an attempt of which nothing is left here. */
 export function stoppedReport({
-  attempt,
   exits,
   savers,
   noRankBegan,
@@ -49,7 +47,7 @@ export function stoppedReport({
   return {
     kind: "stopped",
     exits,
-    ...(savers && supports(attempt, "resumeChoice") && { savers }),
+    ...(savers && { savers }),
     ...(noRankBegan && { noRankBegan }),
     ...(noResults && { noResults }),
     ...(reading && { reading }),

@@ -1,33 +1,12 @@
-import { appendFileSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { appendFileSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
-import { cleanUp, jobSpec, RUNS, temporaryFolder } from "../testing/agent.fixture.ts";
+import { cleanUp, jobSpec, RUNS } from "../testing/agent.fixture.ts";
 import { nodeWith } from "../testing/part.fixture.ts";
-import { RankMark } from "./rank-mark.ts";
 
 afterEach(cleanUp);
 
 const toolkit = { kind: "customMpi", commandLine: "train", processCount: 2 } as const;
-
-it("the ranks of a node have ended when each one that began has written so after it was told", async () => {
-  const folder = temporaryFolder();
-  const path = join(folder, "ranks");
-  const mark = new RankMark(folder, null);
-  expect(await mark.tell("told")).toBe(false);
-  expect(await mark.haveAllEnded()).toBe(false);
-  writeFileSync(path, "");
-  expect(await mark.tell("told")).toBe(false);
-  expect(await mark.haveAllEnded()).toBe(true);
-  writeFileSync(path, "begun\nbegun\n");
-  expect(await mark.tell("told")).toBe(true);
-  expect(readFileSync(path, "utf8")).toBe("begun\nbegun\ntold\n");
-  const ended: boolean[] = [];
-  for (let rank = 0; rank < 2; rank++) {
-    appendFileSync(path, "ended\n");
-    ended.push(await mark.haveAllEnded());
-  }
-  expect(ended).toEqual([false, true]);
-});
 
 describe("the part of an MPI job that is stopped", () => {
   it.each([
@@ -55,6 +34,11 @@ describe("the part of an MPI job that is stopped", () => {
     rmSync(mark);
     symlinkSync(mark, mark);
     await part.stop(0);
-    expect(part.report()).toEqual({ kind: "stopped", exits: expect.any(Array) as unknown });
+    expect(part.report()).toEqual({
+      kind: "stopped",
+      exits: expect.any(Array) as unknown,
+      savers: "none",
+      noResults: true,
+    });
   });
 });

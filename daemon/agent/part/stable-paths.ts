@@ -1,5 +1,4 @@
 import { basename, dirname, join } from "node:path";
-import { supports } from "../../../model/format.ts";
 import type { LaunchInput, LaunchResult } from "../../../launch/launch.ts";
 import { launchPart } from "../../../launch/launch.ts";
 import { isWithin } from "../../../launch/layout.ts";
@@ -37,8 +36,8 @@ export function planStablePaths(
   root: string | undefined,
   firstDir: string,
 ): StablePaths {
-  const { spec, attempt, paths } = input;
-  if (!supports(attempt, "attemptFormat") || launch.kind === "refused") return { jobLaunch: launch };
+  const { spec, paths } = input;
+  if (launch.kind === "refused") return { jobLaunch: launch };
   const { attemptDir, mountRoot, poolMountRoot } = paths;
   const volumes = mountRoot ?? (poolMountRoot && dirname(poolMountRoot));
   const movesFolder =

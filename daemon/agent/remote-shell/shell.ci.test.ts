@@ -179,7 +179,7 @@ describe("gpumesh-rsh", () => {
 
   it("runs the command in the folder of the attempt on that node", async () => {
     const marker = newId();
-    const caller = head.caller(["n2", `echo ${marker} >"$GPUMESH_ATTEMPT_DIR/seen"; pwd`]);
+    const caller = head.caller(["n2", `echo ${marker} >"$GPUMESH_ATTEMPT_DIR/code/seen"; pwd`]);
     expect(await caller.exit).toBe(0);
     expect(await readFile(join(caller.stdout.trim(), "seen"), "utf8")).toBe(`${marker}\n`);
   });

@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { spawn, type ChildProcess } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { REMOTE_FOLDER_NAME } from "../../../launch/layout.ts";
+import { CODE_FOLDER_NAME, REMOTE_FOLDER_NAME } from "../../../launch/layout.ts";
 import type { Attempt } from "../../../model/job/job.ts";
 import { bootClockMs } from "../../executor/boot-clock.ts";
 import { ProcessHarness, until } from "../../executor/testing/process-executor-harness.ts";
@@ -49,7 +49,7 @@ export class ShellNode {
     const handle = { id: `${JOB}.1`, dir: join(node.#dataDir, "jobs", `${JOB}.1`), token: TOKEN };
     const { executor } = node.#harness;
     await executor.openPart(handle);
-    mkdirSync(join(handle.dir, REMOTE_FOLDER_NAME));
+    for (const folder of [CODE_FOLDER_NAME, REMOTE_FOLDER_NAME]) mkdirSync(join(handle.dir, folder));
     await executor.setDeadline(handle, bootClockMs() + DEADLINE_MS);
     const partIndex = attempt.parts.findIndex((part) => part.node === name);
     const ledger = await Ledger.open(join(node.#dataDir, "ledger"));

@@ -4,6 +4,7 @@ import { createServer } from "node:net";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { FORMAT } from "../../../model/format.ts";
 import { jobId, nodeId, poolId, session } from "../../../model/ids.ts";
 import type { Gpu } from "../../../model/node/inventory.ts";
 import type { Attempt, JobSpec } from "../../../model/job/job.ts";
@@ -120,6 +121,7 @@ export async function attemptOf({
     number,
     fence: { epoch: 0, index: 40 + number },
     placedAt: 0,
+    format: FORMAT,
     parts: nodes.map((node, at) => ({
       node: nodeId(node),
       session: session(at + 1),

@@ -93,7 +93,7 @@ describe("a folder that is sent to a node", () => {
     const old = contentId(Buffer.concat(["old", "shared"].map(digestOf)));
     const sending = (async function* () {
       yield offer("shared");
-      await contents.drop(old);
+      await contents.chunks.deleteStored([old]);
       yield complete;
     })();
     for await (const answer of contents.take(sending)) expect(answer).not.toEqual({ wanted: true });

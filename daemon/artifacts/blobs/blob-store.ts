@@ -14,7 +14,6 @@ import { fetchContent, type ContentSources } from "./fetch-content.ts";
 /** A node of the same gang asks for a chunk that may still be on its way here. */
 const COMING_MS_MAX = 10_000;
 const LOOK_EVERY_MS = 50;
-const ASK_MS_MAX = 15_000;
 const DIGESTS_A_PIECE = 8_192;
 
 interface BlobStoreOptions extends StorageMesh {
@@ -74,42 +73,8 @@ export class BlobStore {
     }
   }
 
-  /** Stores what this node has made itself, here and on a second node. */
-  async store(chunks: AsyncIterable<Buffer>): Promise<Code> {
-    const digests: Buffer[] = [];
-    const names = this.#store.begin();
-    try {
-      for await (const chunk of chunks) {
-        const digest = await this.#store.add(chunk);
-        digests.push(digest);
-        names.add(nameOf(digest));
-      }
-      return await this.#stored(digests);
-    } finally {
-      this.#store.end(names);
-    }
-  }
-
-  /** Removes contents that nobody needs any more from all nodes that keep them. */
-  async forget(contents: readonly Pick<Code, "id" | "nodes">[]): Promise<void> {
-    const { self, peers } = this.#options;
-    if (contents.length === 0) return;
-    await this.#store.deleteStored(contents.map(({ id }) => id));
-    for (const { id, nodes } of contents)
-      for (const name of nodes.filter((node) => node !== self)) {
-        const deadline = Date.now() + ASK_MS_MAX;
-        // A node that cannot be reached removes it when nobody has asked for it in a week.
-        peers.connection(name)?.peer.keepContent({ id, isOver: true }, { deadline }, () => undefined);
-      }
-  }
-
   async has(id: string): Promise<boolean> {
     return (await this.#store.digests(id)) !== null;
-  }
-
-  /** Removes a content here. */
-  async drop(id: string): Promise<void> {
-    await this.#store.deleteStored([id]);
   }
 
   /** The chunks with these digests, or for none the list of all digests. Ends early if one is not here. */

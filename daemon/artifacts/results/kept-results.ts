@@ -1,10 +1,9 @@
 import { constants, existsSync, lstatSync } from "node:fs";
-import { chown, mkdir, mkdtemp, statfs } from "node:fs/promises";
+import { mkdir, statfs } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { status } from "@grpc/grpc-js";
 import type { FetchResultsRequest__Output } from "../../../proto/gen/gpumesh/v1/FetchResultsRequest.ts";
 import type { FilePiece } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
-import type { KeepResultsInput__Output } from "../../../proto/gen/gpumesh/v1/KeepResultsInput.ts";
 import type { ResultsFolder__Output } from "../../../proto/gen/gpumesh/v1/ResultsFolder.ts";
 import { listNames } from "../../../runtime/list-names.ts";
 import { CoverageRecords, type Coverage } from "./coverage.ts";
@@ -18,7 +17,6 @@ import { removeFolder } from "../remove-folder.ts";
 import type { Copy } from "../streams/copy-results.ts";
 import type { Results } from "./made-results.ts";
 import { isDiskFull } from "../streams/transfers.ts";
-import { dataIn, unpackFolder } from "./legacy/archive.ts";
 import { dropDraftOfEarlierBoot, publishFolder } from "../publish-folder.ts";
 import { writeMark } from "../../../runtime/node-files.ts";
 import { hasRebootMark } from "./reboot-mark.ts";
@@ -92,24 +90,6 @@ export class KeptResults {
       throw error;
     } finally {
       this.#drafts.delete(draft);
-    }
-  }
-
-  /** Takes one folder from a daemon before format 3. An interrupted call leaves nothing under its name. */
-  async take(messages: AsyncIterable<KeepResultsInput__Output>, signal: AbortSignal): Promise<void> {
-    const input = messages[Symbol.asyncIterator]();
-    const { value: first } = (await input.next()) as IteratorResult<KeepResultsInput__Output, undefined>;
-    if (!first?.folder) throw new Error("the first message names no folder");
-    const place = this.#placeOf(first.folder);
-    await mkdir(this.#folder, { recursive: true, mode: 0o700 });
-    const draft = await mkdtemp(join(this.#folder, `${first.folder.jobId}.new-`));
-    try {
-      const user = keeper();
-      if (user !== null) await chown(draft, user.uid, user.gid);
-      await unpackFolder(dataIn({ [Symbol.asyncIterator]: () => input }), draft, user?.name, signal);
-      await publish(draft, place);
-    } finally {
-      await removeFolder(draft);
     }
   }
 

@@ -14,8 +14,6 @@ export interface MadeResults {
   readonly attempt: number;
   /** On how many nodes it should be, this one among them. */
   readonly keep: number;
-  /** The leader chooses those nodes, and each tells it of its copy. Format 5. */
-  readonly isRecorded?: boolean;
   readonly coverageJson?: string;
   /** Both as in CopyResultsRequest. */
   readonly unchecked?: boolean;

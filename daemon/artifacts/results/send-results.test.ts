@@ -1,67 +1,54 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { Readable } from "node:stream";
-import { afterEach, beforeEach, expect, it } from "vitest";
-import { callErrorOf } from "../../mesh/call-error.ts";
+import { status } from "@grpc/grpc-js";
+import { afterEach, expect, it } from "vitest";
+import type { FetchResultsRequest__Output } from "../../../proto/gen/gpumesh/v1/FetchResultsRequest.ts";
+import { CallError } from "../../mesh/call-error.ts";
 import { PeerServers } from "../../mesh/peer-server.fixture.ts";
-import { KeptResults } from "./kept-results.ts";
 import { sendResults } from "./send-results.ts";
 
-let root: string;
 let mesh: PeerServers;
-let kept: KeptResults;
-beforeEach(async () => {
-  root = mkdtempSync(join(tmpdir(), "results-"));
-  mesh = new PeerServers();
-  kept = new KeptResults(join(root, "kept"));
-  await mesh.start("n2", {
-    KeepResults: (call, callback) =>
-      void kept.take(call, new AbortController().signal).then(
-        () => callback(null, {}),
-        (error: unknown) => callback(callErrorOf(error)),
-      ),
-  });
-});
-afterEach(() => {
-  mesh.stop();
-  rmSync(root, { recursive: true });
-});
+afterEach(() => mesh.stop());
 
-/** Sends folders with one file each from n1. */
-function send(names: readonly string[], user?: string): Promise<string | null> {
-  const path = mkdtempSync(join(root, "written-"));
-  writeFileSync(join(path, "file"), "content");
-  const folders = names.map((name) => ({ name, path }));
-  const made = {
-    job: 1,
-    attempt: 1,
-    keep: 2,
-    folders,
-    user,
-    onBytes: () => undefined,
-    onRetry: expect.unreachable,
-  };
-  return sendResults(
-    { self: "n1", directory: mesh.directory, peers: mesh.peers, leaderName: () => null },
-    made,
+/** Sends a folder from n1. The leader n2 chooses itself for the copy, and answers with this error. */
+async function send(error?: CallError) {
+  const requests: FetchResultsRequest__Output[] = [];
+  mesh = new PeerServers();
+  await mesh.start("n2", {
+    PlaceArtifact: ({ request }, callback) =>
+      callback(null, { nodes: request.failing.includes("n2") ? [] : ["n2"] }),
+    FetchResults: (call) => {
+      requests.push(call.request);
+      if (error) call.emit("error", error);
+      else call.end();
+    },
+  });
+  const fault = await sendResults(
+    { self: "n1", directory: mesh.directory, peers: mesh.peers, leaderName: () => "n2" },
+    {
+      job: 1,
+      attempt: 1,
+      keep: 2,
+      folders: [{ name: "work", path: "/data/jobs/1.1/work" }],
+      user: undefined,
+      onBytes: () => undefined,
+      onRetry: expect.unreachable,
+    },
   );
+  return { fault, requests };
 }
 
-it("sends a daemon before format 3 archives, without the usage log", async () => {
-  expect(await send(["usage", "work"])).toBeNull();
-  const copies = await kept.list({ jobId: 1, attempt: 1, node: "n1" });
-  expect(await Readable.from(copies ?? []).toArray()).toMatchObject([[{ path: "work/file" }]]);
+it("has the node that the leader chooses fetch the results, and report its copy", async () => {
+  expect(await send()).toMatchObject({
+    fault: null,
+    requests: [{ node: "n1", names: ["work"], isRecorded: true }],
+  });
 });
 
 it("does not retry a refusal that cannot pass", async () => {
-  expect(await send(["other"])).toBe(
-    `the job's results are on only 1 of 2 nodes (outputs.keep): n2: "other" is not a job folder`,
-  );
+  const { fault } = await send(new CallError(status.INVALID_ARGUMENT, "it is not a job folder"));
+  expect(fault).toBe("the job's results are on only 1 of 2 nodes (outputs.keep): n2: it is not a job folder");
 });
 
 it("does not retry results that cannot be read", async () => {
-  expect(await send(["work"], "no-such-user")).toBe(
-    "the job's results cannot be read (outputs.keep): there is no user no-such-user on this node",
-  );
+  const { fault } = await send(new CallError(status.DATA_LOSS, "there is no user ada on this node"));
+  expect(fault).toBe("the job's results cannot be read (outputs.keep): there is no user ada on this node");
 });

@@ -9,9 +9,7 @@ import { findFiles } from "./find-files.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import type { Directory } from "../../mesh/members/directory.ts";
 import type { PeerConnection } from "../../mesh/peers.ts";
-import { preferred } from "../../mesh/members/preferred.ts";
 import { resultsKey } from "../../../model/job/results.ts";
-import { packFolder, sendArchive } from "./legacy/archive.ts";
 import { LOGS_EXPIRE } from "./kept-results.ts";
 import { UnreadableResults, type MadeResults } from "./made-results.ts";
 
@@ -44,7 +42,7 @@ export async function sendResults(mesh: Mesh, made: MadeResults): Promise<string
       if (sent > furthest) [furthest, until] = [sent, performance.now() + TRY_MS_MAX];
       made.onBytes(bytes);
     };
-    return sendPart(peers.connection(name), self, { ...made, onBytes });
+    return sendPart(peers.connection(name), self, { ...made, onBytes, isRecorded: true });
   };
   const holders = new Set([self]);
   const refusing = new Set<string>();
@@ -52,10 +50,7 @@ export async function sendResults(mesh: Mesh, made: MadeResults): Promise<string
   for (;;) {
     const names = directory.members().flatMap(({ name, address }) => (address === "" ? [] : name));
     const isCandidate = (name: string): boolean => !holders.has(name) && !refusing.has(name);
-    const targets = made.isRecorded
-      ? askForTargets(mesh, id, [...holders, ...refusing], made.onRetry)
-      : preferred(names.filter(isCandidate), id);
-    for await (const name of targets) {
+    for await (const name of askForTargets(mesh, id, [...holders, ...refusing], made.onRetry)) {
       try {
         await send(name);
         faults.delete(name);
@@ -105,23 +100,26 @@ export async function sendPart(
     job: jobId,
     attempt,
     folders,
-    user,
     onBytes,
     coverageJson = "",
     isRecorded = false,
     unchecked = false,
     skipsUnreadable = false,
-  }: Omit<MadeResults, "keep" | "onRetry">,
+  }: Omit<MadeResults, "keep" | "onRetry" | "user"> & {
+    /** The other daemon tells the leader of its copy. */
+    readonly isRecorded?: boolean;
+  },
   freeBytesMin = 0,
 ): Promise<void> {
   if (line === null) throw new Error("its address is not known");
-  const part = { jobId, attempt, node };
   const logs = folders.find(({ name }) => name === "logs")?.path ?? "";
   const logsExpire =
     logs.endsWith(`/jobs/${jobId}.${attempt}/logs`) || existsSync(dirname(logs) + LOGS_EXPIRE);
   try {
     const call = line.peer.fetchResults({
-      ...part,
+      jobId,
+      attempt,
+      node,
       names: folders.map(({ name }) => name),
       freeBytesMin,
       coverageJson,
@@ -133,11 +131,7 @@ export async function sendPart(
     for await (const { bytes } of call as AsyncIterable<TransferProgress__Output>) onBytes(bytes);
   } catch (error) {
     const { code, details } = error as ServiceError;
-    if (code === status.DATA_LOSS) throw new UnreadableResults(details);
-    if (code !== status.UNIMPLEMENTED) throw new CallError(code, details);
-    // A daemon before format 3, which would refuse the usage log.
-    for (const folder of folders.filter(({ name }) => name !== "usage"))
-      await sendArchive(line, { ...part, name: folder.name }, packFolder(folder, user), onBytes);
+    throw code === status.DATA_LOSS ? new UnreadableResults(details) : new CallError(code, details);
   }
 }
 

@@ -4,8 +4,8 @@ import type { GangSilence } from "./gang-silence.ts";
 import { FileChanged } from "../snapshots/pinned-files.ts";
 import type { NodeObservation } from "./snapshot-policy.ts";
 
-const saved = { ranks: "exited", markedAt: 1, onNotice: "written" } as NodeObservation;
-const saving = { ...saved, ranks: "running", onNotice: "" } as const;
+const saved = { ranks: "exited", savers: "exited", markedAt: 1, onNotice: "written" } as NodeObservation;
+const saving = { ...saved, ranks: "running", savers: "", onNotice: "" } as const;
 
 it.each([
   ["exited", ["exit"]],
@@ -18,8 +18,7 @@ it.each([
     await coordinateSnapshots(
       {
         automatic: true,
-        canForce: true,
-        observe: async () => [saved, slowNode.shift() ?? { ...saved, ranks }],
+        observe: async () => [saved, slowNode.shift() ?? { ...saved, ranks, savers: ranks }],
         snapshot: async (_, { at, declaredBy = "guess" }) => {
           if (at.includes("mark")) throw new FileChanged("model.pt");
           taken.push(declaredBy);

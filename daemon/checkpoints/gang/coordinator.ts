@@ -23,8 +23,6 @@ const OVERDUE =
 
 export interface CoordinatorOptions {
   readonly automatic: boolean;
-  /** The attempt has format 4 or later. */
-  readonly canForce: boolean;
   /** Looks at the directory on each node that saves. */
   readonly observe: () => Promise<readonly NodeObservation[]>;
   /** Takes, replicates and commits a snapshot. False if the moment has passed. */
@@ -83,7 +81,7 @@ export async function coordinateSnapshots(options: CoordinatorOptions, signal: A
     options.silence.answered();
     const [now, runningMs] = [performance.now(), options.runningMs?.() ?? Infinity];
     if (!hasChanged({ nodes, taken })) sameAt = now;
-    const staleMs = options.canForce ? (runningMs === 0 ? 0 : now - sameAt) : null;
+    const staleMs = runningMs === 0 ? 0 : now - sameAt;
     const input = {
       automatic: options.automatic,
       nodes,

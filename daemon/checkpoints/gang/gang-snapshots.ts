@@ -22,26 +22,17 @@ import { RESTORED } from "./merge.ts";
 import { GangPin, type Pinnable } from "./pin-gang.ts";
 import { PartReplication, type TreeCopy } from "./replicate-parts.ts";
 import { isLeaderless, reportCheckpoint } from "../report-checkpoint.ts";
-import { snapshotFormat, type SnapshotFormat } from "./snapshot-format.ts";
 import { hasChanged, classifySnapshot, type Snapshot, type NodeObservation } from "./snapshot-policy.ts";
 import { findStraySave } from "../watching/stray-saves.ts";
 import type { PinAction, WatchedDirectory } from "../snapshots/watched-directory.ts";
 import { isDeclared, isPassedOver } from "../../../model/job/declared-saves.ts";
-import {
-  findLastSnapshot,
-  labelSnapshot,
-  mayHoldCutSave,
-  wouldMislead,
-  type LabelInput,
-} from "./snapshot-labels.ts";
+import { findLastSnapshot, labelSnapshot, mayHoldCutSave, type LabelInput } from "./snapshot-labels.ts";
 
 const OLD_SAVES_FACTOR = 2.5;
 const RELEASE_MS_MAX = 60_000;
 const STRAY_SAVES = { firstMs: 5_000, maxMs: 120_000 };
 const INEXACT =
   "the checkpoint directory is too large for an atomic snapshot, so constantly changing files may be slightly newer than the checkpoint: exclude them with --checkpoint-exclude";
-const UNDECLARED =
-  "the save at SIGTERM has neither a mark nor a known exit code 0, so the job resumes from its last mark. Its files are among this attempt's results: gpumesh job files";
 
 type Mesh = MeshAccess & {
   readonly transfers: Transfers;
@@ -77,7 +68,6 @@ export class GangSnapshots {
   readonly #mesh: Mesh;
   readonly #own: WatchedDirectory;
   readonly #signal: AbortSignal;
-  readonly #format: SnapshotFormat;
   /** The name of the tree on this node that has the manifests of all parts during a snapshot. */
   readonly #manifests: string;
   /** The nodes that save, this one first. */
@@ -108,7 +98,6 @@ export class GangSnapshots {
     this.#own = own;
     this.#signal = signal;
     const { spec, attempt } = own.entry;
-    this.#format = snapshotFormat(attempt);
     this.#manifests = `${entryKey(own.entry)}.merge`;
     const count = spec.checkpoint === undefined ? 0 : savingNodes(spec.checkpoint, attempt.parts.length);
     this.#nodes = attempt.parts.slice(0, count).map(({ node }) => node);
@@ -134,12 +123,10 @@ export class GangSnapshots {
 
   async run(): Promise<void> {
     const { entry } = this.#own;
-    if (this.#format.canForce && entry.attempt.from === undefined)
-      this.#watchForStraySaves().catch(() => undefined);
+    if (entry.attempt.from === undefined) this.#watchForStraySaves().catch(() => undefined);
     await coordinateSnapshots(
       {
         automatic: entry.spec.checkpoint?.automatic === true,
-        canForce: this.#format.canForce,
         observe: () => this.#observeAll(),
         snapshot: (nodes, decision) =>
           this.#snapshot(nodes, decision).finally(() => (this.#isCopying = false)),
@@ -187,7 +174,7 @@ export class GangSnapshots {
     const uses = new Set(nodes.map(({ restored }) => restored));
     const mayHaveRead = uses.has("read") || uses.has("");
     // This comes before the snapshots that would push that checkpoint out.
-    if (this.#format.canForce && uses.has("replaced") && !mayHaveRead && !this.#isUnreadReported) {
+    if (uses.has("replaced") && !mayHaveRead && !this.#isUnreadReported) {
       await reportCheckpoint(this.#mesh, this.#own.entry, { isUnread: true });
       this.#isUnreadReported = true;
     }
@@ -238,11 +225,6 @@ export class GangSnapshots {
   async #snapshot(seen: readonly NodeObservation[], decision: Snapshot): Promise<boolean> {
     this.#isCopying = true;
     const plan = await this.#plan(seen, decision);
-    if (wouldMislead(plan)) {
-      const hasSaved = seen.some(({ onNotice }) => onNotice === "written");
-      if (hasSaved) await warnJob(this.#mesh, this.#own.entry, "droppedSave", UNDECLARED);
-      return true;
-    }
     // The last snapshot follows, and knows how the savers have ended.
     if (plan.isRunning && mayHoldCutSave(plan)) return true;
     using replication = this.#openReplication(plan);
@@ -285,7 +267,6 @@ export class GangSnapshots {
     this.#noteIfLast(plan, copied.signal).catch(() => undefined);
     const parts = await this.#replicate(replication, tree, description).finally(() => copied.abort());
     const fault = plan.isRunning ? describeFaults(replication) : "";
-    if (fault !== "" && !this.#format.acceptsOneCopy) throw new Error(fault);
 
     const copy = this.#measureCopy(plan, captures);
     const step = { ...description, parts, ...(copy && { copy }) };
@@ -317,13 +298,12 @@ export class GangSnapshots {
     const savedBytes = seen.map((node, index) =>
       Math.max(0, node.savedBytes - (this.#savedBytes[index] ?? 0)),
     );
-    const { steps, partners, readsLabels } = await this.#report(this.#format.hasParts ? { savedBytes } : {});
+    const { steps, partners } = await this.#report({ savedBytes });
     this.#saves = steps.filter(isSave);
     const last = findLastSnapshot({ entry, before: steps });
     return {
       entry,
       noticeAt,
-      readsLabels,
       seen,
       decision,
       at,
@@ -361,7 +341,7 @@ export class GangSnapshots {
       const { version = 0 } = (at[index] === "named" ? named : seen[index]) ?? {};
       return { node, generation, at: at[index] ?? "quiet", version, revision };
     });
-    const needsPin = this.#format.canForce && !at.includes("mark") && !at.includes("exit");
+    const needsPin = !at.includes("mark") && !at.includes("exit");
     const outcome = needsPin ? await this.#pin.pin(requests.map((request) => this.#pinnable(request))) : null;
     // A finished save does not wait for an instant at which the logs stand still.
     if (
@@ -373,7 +353,7 @@ export class GangSnapshots {
       requests.map((request, index) =>
         this.#capture(request.node, {
           ...request,
-          journal: this.#format.hasParts ? replication.follow(index) : "",
+          journal: replication.follow(index),
           bytes: savedBytes[index] ?? 0,
           isPinned: outcome === "pinned",
         }),
@@ -406,17 +386,7 @@ export class GangSnapshots {
       const marks = decision.at.includes("mark")
         ? { isSaving: captures.some(({ isSaving }) => isSaving) }
         : null;
-      const tree = await this.#own.merge({
-        store: transfers.store,
-        name,
-        ids,
-        marks,
-        hasParts: this.#format.hasParts,
-      });
-      if (tree === null || this.#format.hasParts) return tree;
-      for (const { id } of tree.parts)
-        await transfers.fetch({ id, from: this.#nodes, name, nameThere }, context);
-      return tree;
+      return await this.#own.merge({ store: transfers.store, name, ids, marks });
     } catch (error) {
       throw new Error(`node ${self} cannot collect the checkpoint: ${errorMessage(error)}`, { cause: error });
     }
@@ -438,10 +408,10 @@ export class GangSnapshots {
         plan,
         captures.some(({ hasNewWeights }) => hasNewWeights),
       ),
-      ...(this.#format.recordsMarkTime && grown && { grown }),
-      ...(this.#format.recordsSavedBytes && { savedBytes: tree.savedBytes }),
-      ...(this.#format.recordsOneSave && hasOldSaves(tree) && { oneSaveBytes: tree.oneSaveBytes }),
-      ...(this.#format.recordsGangWrites && tree.gang.writers > 1 && { gang: tree.gang }),
+      ...(grown && { grown }),
+      savedBytes: tree.savedBytes,
+      ...(hasOldSaves(tree) && { oneSaveBytes: tree.oneSaveBytes }),
+      ...(tree.gang.writers > 1 && { gang: tree.gang }),
     };
   }
 
@@ -460,8 +430,9 @@ export class GangSnapshots {
   /** A small save passes on the measurement of the last large one. */
   #measureCopy({ before, beganMs }: SnapshotPlan, captures: readonly Capture[]): CheckpointRecord["copy"] {
     const bytes = Math.max(...captures.map(({ newBytes }) => newBytes));
-    const isMeasured = this.#format.hasParts && bytes >= LARGE_SAVE_BYTES;
-    return isMeasured ? { bytes, ms: Math.ceil(performance.now() - beganMs) } : before.at(-1)?.copy;
+    return bytes >= LARGE_SAVE_BYTES
+      ? { bytes, ms: Math.ceil(performance.now() - beganMs) }
+      : before.at(-1)?.copy;
   }
 
   /** Tells the leader, and releases the copies that no longer count. The next snapshot follows this one. */

@@ -38,7 +38,7 @@ export type LiveEntry = Exclude<NodeEntry, { readonly kind: "deleted" }>;
 export type MergedEntry = Entry &
   Origin & {
     readonly node?: number;
-    /** For a file, from format 5 on: the index of the node that has stored it, and of its tree among the parts. Absent for 0. */
+    /** For a file: the index of the node that has stored it, and of its tree among the parts. Absent for 0. */
     readonly storedBy?: number;
     readonly part?: number;
   };

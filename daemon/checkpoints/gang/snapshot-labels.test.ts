@@ -1,17 +1,15 @@
 import { expect, it } from "vitest";
-import { FORMAT } from "../../../model/format.ts";
-import { labelSnapshot, mayHoldCutSave, wouldMislead, type LabelInput } from "./snapshot-labels.ts";
+import { labelSnapshot, mayHoldCutSave, type LabelInput } from "./snapshot-labels.ts";
 
 const MARK = { attempt: 1, at: 1, declaredAt: 1, declaredBy: "mark" };
 
 /** The last snapshot of attempt 2, a guess. */
-function guess({ before = [MARK] as object[], node = {}, decision = {}, format = FORMAT } = {}): LabelInput {
+function guess({ before = [MARK] as object[], node = {}, decision = {} } = {}): LabelInput {
   return {
-    entry: { spec: { checkpoint: { automatic: true } }, attempt: { number: 2, format } },
+    entry: { spec: { checkpoint: { automatic: true } }, attempt: { number: 2 } },
     seen: [{ ranks: "killed", markedAt: 0, ...node }],
     decision: { at: ["exit"], ...decision },
     before,
-    readsLabels: format >= 9,
     at: 9,
     noticeAt: null,
   } as unknown as LabelInput;
@@ -35,9 +33,4 @@ it.each([
   [{ savers: "exited", quietBeforeSigtermMs: -1 }, false],
 ])("after a lapse, the silence of %j may be that of a save which the stop has cut: %s", (node, may) => {
   expect(mayHoldCutSave(guess({ node, decision: { isLapsed: true } }))).toBe(may);
-});
-
-it("in a mesh before format 9, an attempt takes no last guess after a mark", () => {
-  const node = { markedAt: 5 };
-  expect([8, FORMAT].map((format) => wouldMislead(guess({ node, format })))).toEqual([true, false]);
 });

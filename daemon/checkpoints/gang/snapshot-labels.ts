@@ -1,9 +1,8 @@
-import { isMarked, type CheckpointRecord } from "../../../model/job/checkpoint.ts";
+import type { CheckpointRecord } from "../../../model/job/checkpoint.ts";
 import { compareAges, findMarking, isDeclared } from "../../../model/job/declared-saves.ts";
 import { declaresSaveOnNotice } from "../../../model/job/saves-on-notice.ts";
 import type { AssignedEntry } from "../../agent/ledger.ts";
 import { isAfterNotice } from "../watching/save-on-notice.ts";
-import { snapshotFormat } from "./snapshot-format.ts";
 import { goesByMarkFile, type NodeObservation, type Snapshot } from "./snapshot-policy.ts";
 import { mayHaveSaved } from "../../../model/job/savers.ts";
 
@@ -13,8 +12,6 @@ export interface LabelInput {
   readonly decision: Snapshot;
   /** The job's checkpoints so far. */
   readonly before: readonly CheckpointRecord[];
-  /** Otherwise the leader takes the newest snapshot, so a job that marks must not end with a guess. */
-  readonly readsLabels: boolean;
   /** The snapshot's beginning, and that of the grace period once the first node's ranks have ended (Unix ms). */
   readonly at: number;
   readonly noticeAt: number | null;
@@ -28,11 +25,8 @@ type Labels = Pick<
 /** The facts by which the leader chooses among a job's snapshots. */
 export function labelSnapshot(input: LabelInput, hasNewWeights: boolean): Labels {
   const { entry, seen, decision, before } = input;
-  const { recordsMarkTime } = snapshotFormat(entry.attempt);
   const { declaredBy, isLapsed } = decision;
   const declared = declaredBy && dateDeclaration(input);
-  if (!input.readsLabels) return recordsMarkTime || declared?.onNotice ? { ...declared } : {};
-
   const markPath =
     declaredBy === "mark" &&
     !decision.at.includes("mark") &&
@@ -49,15 +43,6 @@ export function labelSnapshot(input: LabelInput, hasNewWeights: boolean): Labels
     ...(marking && { marking }),
     ...(hasWeights && { hasNewWeights: true }),
   };
-}
-
-/** Whether the snapshot would be taken for the job's newest save, although the job marks and this is only a guess. */
-export function wouldMislead({ entry, seen, decision, before, readsLabels }: LabelInput): boolean {
-  const isLastGuess = decision.at.includes("exit") && decision.declaredBy === undefined && !decision.isLapsed;
-  if (readsLabels || !isLastGuess) return false;
-  if (goesByMarkFile({ automatic: entry.spec.checkpoint?.automatic === true, nodes: seen })) return true;
-  const hasMarked = before.some((step) => step.attempt === entry.attempt.number && isMarked(step));
-  return hasMarked && !seen.some(({ ending }) => ending === "succeeded");
 }
 
 /** Whether the job resumes from guesses, and the stop may be the reason for which its directory is quiet. */

@@ -9,7 +9,6 @@ import {
 const quiet = {
   version: 1,
   quietMs: 5_000,
-  busyPath: "db",
   savedBytes: 1,
   saveCount: 0,
   markedAt: 0,
@@ -21,7 +20,7 @@ const quiet = {
 
 function decide(nodes: Partial<NodeObservation>[], more: Partial<PolicyInput> = {}) {
   const all = nodes.map((node) => ({ ...quiet, ranks: "running" as const, ...node }));
-  const input = { automatic: true, nodes: all, taken: [], pendingMs: 5_000, staleMs: null, ...more };
+  const input = { automatic: true, nodes: all, taken: [], pendingMs: 5_000, staleMs: 0, ...more };
   if (all.some(({ ranks }) => ranks === "running")) return decideSnapshot(input);
   const { atMark, atExit } = decideLastSnapshots(input);
   return atMark ?? atExit ?? { kind: "idle" };
@@ -33,11 +32,6 @@ it.each<[string, string, Partial<NodeObservation>[], Partial<PolicyInput>?]>([
   ["saves follow each other closely", "snapshot", [{ quietMs: 1_500 }], { pendingMs: 11_000 }],
   ["a large save pauses", "wait", [{ savedBytes: 9e9 }], { pendingMs: 30_000 }],
   ["all ranks have exited", "snapshot", [{ quietMs: 0, ranks: "exited" }]],
-  [
-    "before format 4, a rank died while another saved",
-    "idle",
-    [{ ranks: "exited" }, { quietMs: 9e9, ranks: "killed", cutOffMs: 4_000 }],
-  ],
   ["a rank died between saves", "snapshot", [{ ranks: "killed", cutOffMs: 1_000 }]],
   [
     "a job that goes by marks saves at SIGTERM without one",
@@ -72,16 +66,7 @@ it.each<[string, object, Partial<NodeObservation>, Partial<PolicyInput>]>([
     { staleMs: 0 },
   ],
   ["the machine has crashed", { kind: "idle" }, { ranks: "lost" }, { staleMs: 99_000 }],
-])("from format 4 on, %s: %j", (_, decision, node, more) =>
-  expect(decide([node], more)).toMatchObject(decision),
-);
-
-it("names the file that keeps a directory busy, and the cure", () => {
-  expect(decide([{ busyPath: "other" }, { quietMs: 0 }], { pendingMs: 61_000 })).toEqual({
-    kind: "wait",
-    problem: expect.stringMatching(/last change: db.*GPUMESH_CHECKPOINT_MARK/),
-  });
-});
+])("%s: %j", (_, decision, node, more) => expect(decide([node], more)).toMatchObject(decision));
 
 const MATCH = {
   matchedAt: 2,

@@ -15,7 +15,7 @@ export const STALE_MS_MAX = { between: 40_000, forced: 55_000 };
 /** So many saves in a row without a mark make the marks lapse. */
 export const UNMARKED_SAVES_MAX = 2;
 
-/** The fields of `NodeEnd` come once its ranks have ended. A daemon before 0.8.0 leaves `savers` empty. */
+/** The fields of `NodeEnd` come once its ranks have ended. */
 export interface NodeObservation extends Observation {
   /** `exited`: its ranks have left no half save. `killed`: they may have. `lost`: the machine may have crashed. */
   readonly ranks: "running" | "exited" | "killed" | "lost";
@@ -53,8 +53,8 @@ export interface PolicyInput {
   readonly marked?: readonly NodeObservation[] | undefined;
   /** For how long the answer has not been `idle`. */
   readonly pendingMs: number;
-  /** The age of the oldest change that no snapshot has. Null for an attempt before format 4, whose nodes cannot force one. */
-  readonly staleMs: number | null;
+  /** The age of the oldest change that no snapshot has. */
+  readonly staleMs: number;
 }
 
 /** Whether anything may differ from the last snapshot. */
@@ -76,7 +76,7 @@ export function decideLastSnapshots(input: PolicyInput): {
   readonly atMark?: Snapshot;
   readonly atExit?: Snapshot;
 } {
-  const { nodes, staleMs } = input;
+  const { nodes } = input;
   const match = goesByMarkFile(input) ? null : findLastMatch(input);
   const declaredBy = checkLastSave(nodes.map(toNodeEnd), match);
   const marks = goesByMarkFile(input) && declaredBy === null ? decideByMarks(input) : null;
@@ -86,7 +86,6 @@ export function decideLastSnapshots(input: PolicyInput): {
   if (declaredBy !== null) return { atExit: { kind: "snapshot", at, declaredBy } };
   const isForced =
     provenQuietMs(nodes) < quietMsNeeded(input) && nodes.some(({ ranks }) => ranks === "killed");
-  if (isForced && staleMs === null) return { ...atMark };
   return { ...atMark, atExit: { kind: "snapshot", at, isForced, isLapsed: haveMarksLapsed(input) } };
 }
 
@@ -100,11 +99,15 @@ export function goesByMarkFile({ automatic, nodes }: Pick<PolicyInput, "automati
   return !automatic || nodes.some(({ markedAt }) => markedAt > 0);
 }
 
-/** An older daemon has classified its ranks itself. */
 function toNodeEnd(node: NodeObservation): NodeEnd {
-  const { savers, ranks, markedAt, onNotice = "", ending, quietBeforeSigtermMs = 0 } = node;
-  const checked = savers || (ranks === "exited" ? "exited" : "killed");
-  return { savers: checked, quietBeforeSigtermMs, onNotice, markedAt, ending: ending || "stopped" };
+  const { savers, markedAt, onNotice = "", ending, quietBeforeSigtermMs = 0 } = node;
+  return {
+    savers: savers || "killed",
+    quietBeforeSigtermMs,
+    onNotice,
+    markedAt,
+    ending: ending || "stopped",
+  };
 }
 
 /** A program may touch its mark file for only some saves on purpose, so that lapses only in an attempt that has not touched it. */
@@ -158,7 +161,7 @@ function isMarkFollowed({ nodes, marked }: PolicyInput): boolean {
 }
 
 function decideByGuess(input: PolicyInput): Decision {
-  const { nodes, taken, pendingMs, staleMs } = input;
+  const { nodes, taken, staleMs } = input;
   const snapshot = (at: CaptureRequest["at"], isForced = false): Decision => ({
     kind: "snapshot",
     at: nodes.map(() => at),
@@ -169,15 +172,9 @@ function decideByGuess(input: PolicyInput): Decision {
   if (nodes.some(({ ranks }) => ranks === "lost")) return { kind: "idle" };
   const isQuiet = provenQuietMs(nodes) >= quietMsNeeded(input);
   if (nodes.every(({ version }, node) => version === taken[node]?.version))
-    return (staleMs ?? 0) >= STALE_MS_MAX.between ? snapshot("quiet", true) : { kind: "idle" };
+    return staleMs >= STALE_MS_MAX.between ? snapshot("quiet", true) : { kind: "idle" };
   if (isQuiet) return snapshot("quiet");
-  if (staleMs !== null)
-    return staleMs >= STALE_MS_MAX.forced ? snapshot("forced", true) : { kind: "wait", problem: null };
-  const [busiest] = nodes.toSorted((a, b) => a.quietMs - b.quietMs);
-  const problem =
-    `the checkpoint directory has been changing nonstop for a minute (last change: ${busiest?.busyPath}): ` +
-    "write such files elsewhere, or touch $GPUMESH_CHECKPOINT_MARK after each save";
-  return { kind: "wait", problem: pendingMs > NEVER_QUIET_MS ? problem : null };
+  return staleMs >= STALE_MS_MAX.forced ? snapshot("forced", true) : { kind: "wait", problem: null };
 }
 
 function decideByMarks({ automatic, nodes, taken, pendingMs }: PolicyInput): Decision {

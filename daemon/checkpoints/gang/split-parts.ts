@@ -22,18 +22,12 @@ export interface Split {
 /**
  * Merges the nodes' snapshots, and writes the manifests of the parts, in the order of `CheckpointRecord.parts`. A file belongs to the
  * first node that has stored its blocks, so equal files are sent once. Null if no node has those of some file.
- *
- * @param hasParts otherwise all files belong to the first node
  */
-export function splitIntoParts(
-  tree: StoredTree,
-  nodes: readonly (readonly NodeEntry[])[],
-  hasParts: boolean,
-): Split | null {
+export function splitIntoParts(tree: StoredTree, nodes: readonly (readonly NodeEntry[])[]): Split | null {
   const firstWith = new Map<string, number>();
   for (const [node, entries] of [...nodes.entries()].toReversed())
     for (const entry of entries)
-      if (entry.kind === "file" && !entry.foreign) firstWith.set(contentKey(entry), hasParts ? node : 0);
+      if (entry.kind === "file" && !entry.foreign) firstWith.set(contentKey(entry), node);
   const [sizes, sums] = [
     new Map<number, number>(),
     { bytes: 0, savedBytes: 0, oneSaveBytes: measureOneSave(nodes) },

@@ -1,5 +1,4 @@
 import { errorMessage } from "../../../runtime/errors.ts";
-import { supports } from "../../../model/format.ts";
 import { LARGE_SAVE_BYTES, type CheckpointRecord } from "../../../model/job/checkpoint.ts";
 import { bucketUrl } from "../../../model/job/export.ts";
 import type { Volume } from "../../../model/job/volume.ts";
@@ -19,6 +18,7 @@ import { toFailure } from "../../buckets/bucket-client.ts";
 import { isDamage, isDiskFull } from "../../artifacts/streams/transfers.ts";
 import { reportCheckpoint } from "../report-checkpoint.ts";
 import { REUSED_BYTES_MIN } from "./restore-directory.ts";
+import { restoreTarCheckpoint } from "./tar-checkpoint.ts";
 import { whyNothingToResume } from "../shared-storage/uploaded-save.ts";
 import type { WatchedDirectory } from "../snapshots/watched-directory.ts";
 import type { CheckpointsOptions } from "../checkpoints-options.ts";
@@ -37,23 +37,19 @@ export class CheckpointRestore {
   }
 
   async restore(place: CheckpointLocation, progress: RestoreProgress, password: string): Promise<Readiness> {
-    const { signal, onBytes } = progress;
+    const { signal } = progress;
     const bucket = findResumeBucket(place);
     if (bucket !== undefined) return this.#import(place, bucket, password, signal);
     if (place.kind === "external") return READY;
-    const { entry } = place;
-    const { from, parts } = entry.attempt;
-    const step = place.kind === "stand-in" ? undefined : from;
+    const step = place.kind === "stand-in" ? undefined : place.entry.attempt.from;
     try {
       if (step?.snapshot !== undefined) return await this.#restoreTree(place, step, progress);
       const reason = await whyNothingToResume(place);
       if (reason !== null) return { kind: "refused", reason };
-      const gang = parts.map(({ node }) => node);
       const brought = step
-        ? await this.#options.legacy.bring({ ...place, step, gang, onBytes }, signal)
+        ? await restoreTarCheckpoint(this.#options.blobStore, place, step, progress)
         : READY;
-      if (brought.kind === "prepared" && supports(entry.attempt, "trees"))
-        await this.#open(place).prepare(step ? "present" : null, { signal });
+      if (brought.kind === "prepared") await this.#open(place).prepare(step ? "present" : null, { signal });
       return brought;
     } catch (error) {
       signal.throwIfAborted();

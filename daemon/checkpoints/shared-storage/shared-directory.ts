@@ -6,7 +6,6 @@ import { reportCheckpoint } from "../report-checkpoint.ts";
 import { followNamedMarks, type MarkListener } from "./shared-marks.ts";
 import { warnJob } from "../../mesh/warn-job.ts";
 import type { CheckpointsOptions } from "../checkpoints-options.ts";
-import { supports } from "../../../model/format.ts";
 import type { CheckpointRecord } from "../../../model/job/checkpoint.ts";
 import { findMarking } from "../../../model/job/declared-saves.ts";
 import type { NamedMark } from "../../agent/part/checkpoint-watch.ts";
@@ -76,21 +75,16 @@ export class SharedDirectories {
     const watch = this.#watches.get(entryKey(entry));
     watch?.over.abort();
     this.#watches.delete(entryKey(entry));
-    if (entry.partIndex > 0 || entry.kind !== "started") return;
+    if (entry.partIndex > 0 || entry.kind !== "started" || entry.attempt.cannotContinue) return;
     const listing = await Array.fromAsync(listFiles(place));
     const markedAt = await this.#findMarkTime(place);
     const { declared, unfinished } = checkSharedSave(entry, listing, markedAt, watch?.named);
-    const hasLabels = supports(entry.attempt, "resumeChoice");
-    const { declaredBy: _, ...unlabelled } = declared;
     const at = listing.reduce((newest, { ctimeMs }) => Math.max(newest, ctimeMs), 0);
-    await this.#report(
-      place,
-      0,
-      at,
-      findOwnMatch(entry, listing, watch?.named),
-      hasLabels ? { ...declared, files: listNewestWeights(listing) } : unlabelled,
-    );
-    if (hasLabels && unfinished !== "") await warnJob(this.#mesh, entry, "unfinishedSave", unfinished);
+    await this.#report(place, 0, at, findOwnMatch(entry, listing, watch?.named), {
+      ...declared,
+      files: listNewestWeights(listing),
+    });
+    if (unfinished !== "") await warnJob(this.#mesh, entry, "unfinishedSave", unfinished);
   }
 
   /** Of the mark file, by the storage's clock; 0 for none. */
@@ -114,8 +108,8 @@ export class SharedDirectories {
     const { number: attempt, placedAt, from } = entry.attempt;
     if (at <= Math.max(known, placedAt, from?.at ?? 0)) return known;
     const hasMarked = findMarking(from && [from]) !== undefined || (await files.look(place.mark)) !== null;
-    const marking = hasMarked && supports(entry.attempt, "resumeChoice") && { marking: "active" as const };
-    const markPath = supports(entry.attempt, "resumeChoice") && (matchPath ?? from?.markPath);
+    const marking = hasMarked && { marking: "active" as const };
+    const markPath = matchPath ?? from?.markPath;
     const step = {
       name: entryKey(entry),
       at,

@@ -2,7 +2,7 @@ import { readSync } from "node:fs";
 import { parentPort, Worker } from "node:worker_threads";
 import { toBlock, type Block } from "../../../transfer/block-cutter.ts";
 import { releaseBuffer, takeBuffer } from "../../../transfer/buffers.ts";
-import { loadBlake3, type HashName } from "../../../transfer/digest.ts";
+import { loadBlake3 } from "../../../transfer/digest.ts";
 import { BLOCK_BYTES } from "../../../transfer/manifest.ts";
 import { StoredTree } from "../../artifacts/trees/block-store.ts";
 import { Journal, JOURNAL_END } from "../../artifacts/trees/journal.ts";
@@ -20,7 +20,6 @@ const [NEXT, DONE] = [0, 1];
 export interface CaptureTarget {
   readonly store: string;
   readonly name: string;
-  readonly hash: HashName;
   /** Empty for none. */
   readonly journal: string;
 }
@@ -104,13 +103,13 @@ export async function serveLane(): Promise<void> {
 }
 
 function work(task: Task, afterBlock?: () => unknown): void {
-  const { file, first, count, counters, digests, hash } = task;
+  const { file, first, count, counters, digests } = task;
   const buffer = takeBuffer();
   let hasFailed = false;
   for (let at; (at = Atomics.add(counters, NEXT, 1)) < count; afterBlock?.())
     try {
       hasFailed ||= readSync(file, buffer, 0, BLOCK_BYTES, (first + at) * BLOCK_BYTES) < BLOCK_BYTES;
-      if (!hasFailed) slot(digests, at).write(storeBlock(task, toBlock(buffer, hash)), "latin1");
+      if (!hasFailed) slot(digests, at).write(storeBlock(task, toBlock(buffer, "blake3")), "latin1");
     } catch {
       hasFailed = true;
     } finally {

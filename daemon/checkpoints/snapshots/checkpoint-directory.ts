@@ -11,7 +11,6 @@ import {
   statSync,
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import type { HashName } from "../../../transfer/digest.ts";
 import { isKnownLog, isNamedAsLog } from "../../../transfer/save-names.ts";
 import type { CoveredFile } from "../../artifacts/results/coverage.ts";
 import { StoredTree } from "../../artifacts/trees/block-store.ts";
@@ -87,7 +86,6 @@ export interface DirectoryOptions {
   readonly hasPeers?: boolean;
   /** So many nodes share out the restored files, each to store some of them. Absent if this node stores all. */
   readonly savers?: number | undefined;
-  readonly hash?: HashName;
   readonly lanes?: number;
 }
 
@@ -101,8 +99,6 @@ export interface Observation {
   readonly restored: RestoredUse;
   /** For how long no save is known to have been in progress. */
   readonly quietMs: number;
-  /** The entry that a save has changed last. */
-  readonly busyPath: string;
   readonly savedBytes: number;
   /** As in `SaveCount`. */
   readonly saveCount: number;
@@ -280,13 +276,11 @@ export class CheckpointDirectory {
   observe(isFresh: boolean, ranks?: Ranks): Observation {
     this.#pids = ranks?.pids ?? [];
     if (isFresh || this.#now() >= this.#scan.nextAt) this.#rescan();
-    const { activity, savedBytes, changedAt: revision } = this.#detector;
+    const { activeAt, savedBytes, changedAt: revision } = this.#detector;
     const { at, markedAt } = this.#scan;
-    const busyPath = shownPath(activity.path);
     return {
-      version: activity.at,
-      quietMs: at - activity.at,
-      busyPath,
+      version: activeAt,
+      quietMs: at - activeAt,
       savedBytes: savedBytes - (this.#reads?.savedBytes ?? 0),
       saveCount: this.#saves.count,
       markedAt,
@@ -369,11 +363,10 @@ export class CheckpointDirectory {
       }
       if (this.#pin === null || this.#snapshot?.generation !== request.generation) return null;
       if (request.at === "named") grownPath = this.#named?.grownPath ?? "";
-      const { store, attempt, hash: name = "sha256", lanes = 1 } = this.#options;
+      const { store, attempt, lanes = 1 } = this.#options;
       const target = {
         store,
         name: `${attempt}.${request.generation}`,
-        hash: name,
         journal: request.journal ?? "",
       };
       const capture = this.#snapshot.store(
@@ -535,7 +528,7 @@ export class CheckpointDirectory {
     checkUnreadable(this.#unreadable, wasThere);
     if (at === "named" && this.#named?.observe().version !== version) return null;
     if (at !== "mark") {
-      const isOver = at === "quiet" && this.#detector.activity.at !== version;
+      const isOver = at === "quiet" && this.#detector.activeAt !== version;
       return isOver ? null : { entries: this.#sort(listing), isSaving: false };
     }
     const { isLog } = this.#detector;
@@ -572,7 +565,7 @@ export class CheckpointDirectory {
       this.#hasScanned ? (entry) => this.#saves.noteWrite(entry) : undefined,
     );
     this.#hasScanned = true;
-    if (at - this.#detector.activity.at >= SHORT_QUIET_MS)
+    if (at - this.#detector.activeAt >= SHORT_QUIET_MS)
       this.#saves.notePause(listing, () => findOpenForWriting(this.#pids));
     if (this.#named?.take(listing, at, this.#pids)) this.#saves.noteMatch(listing);
     if (listing !== this.#listing) this.#sorted = null;

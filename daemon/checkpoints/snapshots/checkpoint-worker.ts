@@ -36,8 +36,6 @@ interface Merge {
   readonly ids: readonly string[];
   /** Set if they were taken at marks. */
   readonly marks: { readonly isSaving: boolean } | null;
-  /** Otherwise the first node holds all. */
-  readonly hasParts: boolean;
 }
 
 export type MergedTree = Comparison & Split;
@@ -99,14 +97,14 @@ export const calls = {
   },
 
   /** Null if the nodes are at different saves. */
-  merge: ({ store, name, ids, marks, hasParts }: Merge): MergedTree | null => {
+  merge: ({ store, name, ids, marks }: Merge): MergedTree | null => {
     const tree = new StoredTree(store, name);
     const sections = ids.length === 1 ? opened?.findSections(ids[0] ?? "") : undefined;
     if (sections !== undefined) return soleNode.convert(tree, sections);
     const nodes = ids.map((id) => Array.from(tree.entries<NodeEntry>(id), withoutSignature));
     const level = marks === null ? nodes : levelNodes(nodes, marks.isSaving);
     if (level === null) return null;
-    const split = splitIntoParts(tree, level, hasParts);
+    const split = splitIntoParts(tree, level);
     return split && { ...split, ...compareNodes(level) };
   },
 };

@@ -2,6 +2,7 @@ import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { StoredTree } from "../../artifacts/trees/block-store.ts";
+import { loadBlake3 } from "../../../transfer/digest.ts";
 import { pathOnDisk } from "../../../transfer/manifest.ts";
 import { scanFolder } from "../../artifacts/trees/scan-folder.ts";
 import type { Capture } from "./directory-snapshot.ts";
@@ -10,6 +11,8 @@ import { levelNodes } from "./marks.ts";
 import { mergeNodes, RESTORED, type NodeEntry } from "../gang/merge.ts";
 import type { RestoreSource } from "../restoring/restore-directory.ts";
 import { decideSnapshot, hasChanged, type NodeObservation } from "../gang/snapshot-policy.ts";
+
+await loadBlake3();
 
 const ignore = (): void => undefined;
 

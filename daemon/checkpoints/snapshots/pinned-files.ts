@@ -102,7 +102,7 @@ export class PinnedFiles implements Disposable {
    */
   store(lanes: CaptureLanes, mayChange: (path: string) => boolean): ReadonlyMap<Scanned, FileContent> {
     const contents = new Map<Scanned, FileContent>();
-    const cutter = new BlockCutter(lanes.target.hash);
+    const cutter = new BlockCutter("blake3");
     const writeAll = <T>(blocks: Generator<Block, T>): T => {
       for (;;) {
         const next = blocks.next();

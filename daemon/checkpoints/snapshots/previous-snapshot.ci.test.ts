@@ -2,7 +2,8 @@ import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import fc from "fast-check";
-import { expect, it, onTestFinished, vi } from "vitest";
+import { beforeAll, expect, it, onTestFinished, vi } from "vitest";
+import { loadBlake3 } from "../../../transfer/digest.ts";
 import { beginsSection } from "../../../transfer/manifest.ts";
 import { StoredTree } from "../../artifacts/trees/block-store.ts";
 import { compareNodes } from "../gang/compare-nodes.ts";
@@ -10,6 +11,8 @@ import type { NodeEntry } from "../gang/merge.ts";
 import { SoleNode } from "../gang/sole-node.ts";
 import { splitIntoParts } from "../gang/split-parts.ts";
 import { CheckpointDirectory } from "./checkpoint-directory.ts";
+
+beforeAll(loadBlake3);
 
 /** In each folder, the second of three files begins a section. */
 const PATHS = ["a", "b", "c", "d"].flatMap((folder) => {
@@ -54,7 +57,7 @@ class Twins implements Disposable {
       which === "warm"
         ? this.#soleNode.convert(merged, directory.findSections(id)!)
         : {
-            ...splitIntoParts(merged, [[...tree.entries<NodeEntry>(id)]], true)!,
+            ...splitIntoParts(merged, [[...tree.entries<NodeEntry>(id)]])!,
             ...compareNodes([[...tree.entries<NodeEntry>(id)]]),
           };
     if (isCommitted) this.#generation += 1;

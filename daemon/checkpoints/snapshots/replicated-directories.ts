@@ -2,7 +2,6 @@ import { setMaxListeners } from "node:events";
 import { relative } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { SnapshotStatus__Output } from "../../../proto/gen/gpumesh/v1/SnapshotStatus.ts";
-import { supports } from "../../../model/format.ts";
 import { resultsKey } from "../../../model/job/results.ts";
 import { entryKey, type AssignedEntry } from "../../agent/ledger.ts";
 import type { CheckpointLocation } from "../../agent/part/job-storage.ts";
@@ -84,9 +83,12 @@ export class ReplicatedDirectories {
     try {
       // Ranks that were killed during a pause may have a successor, which has chosen its checkpoint.
       const isGivenUp = entry.exits.some(({ endedBy }) => endedBy === "deadline");
-      if (entry.kind === "started" && !isGivenUp) await this.#awaitLastSnapshot(place, onStored);
+      // This program cannot tell a whole save in the directory of such an attempt.
+      const isReadable = !entry.attempt.cannotContinue;
+      if (entry.kind === "started" && isReadable && !isGivenUp)
+        await this.#awaitLastSnapshot(place, onStored);
       trees = (await transfers.trees()).filter((name) => name.startsWith(`${attempt}.`));
-      if (trees.length > 0 && supports(entry.attempt, "deletionGate")) await this.#recordCoverage(place);
+      if (trees.length > 0 && isReadable) await this.#recordCoverage(place);
     } finally {
       this.#close(attempt);
     }

@@ -1,7 +1,6 @@
 import { mkdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, it, onTestFinished } from "vitest";
-import { FORMAT } from "../../../model/format.ts";
 import type { AssignedEntry } from "../../agent/ledger.ts";
 import { assignedEntry, cleanUp, temporaryFolder } from "../../agent/testing/agent.fixture.ts";
 import { Lanes } from "../../artifacts/streams/lanes.ts";
@@ -59,7 +58,6 @@ it.each([
     const entry = await assignedEntry({ notice: { at: 1, open: ["half.pt"] } });
     const promised = {
       ...entry,
-      attempt: { ...entry.attempt, format: FORMAT },
       spec: { ...entry.spec, ...more },
     };
     const { directory, folder, mark } = await watchDirectory(promised);

@@ -1,7 +1,6 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { TMP_FOLDER_NAME } from "../../../launch/layout.ts";
-import { supports } from "../../../model/format.ts";
 import { LARGE_SAVE_BYTES, REPLICATING, savingNodes } from "../../../model/job/checkpoint.ts";
 import type { ReportedExit } from "../../../model/job/job.ts";
 import { canRerun } from "../../../model/job/rerun-line.ts";
@@ -74,10 +73,9 @@ export class WatchedDirectory {
     const { spec, attempt } = entry;
     this.#needsWriters =
       spec.checkpointMark !== undefined || findMarking(attempt.from && [attempt.from]) !== undefined;
-    const isSplit = supports(attempt, "checkpointParts") && !spec.shared && !spec.sharedWorkingDirectory;
+    const isSplit = !spec.shared && !spec.sharedWorkingDirectory;
     const own = {
       savers: isSplit && spec.checkpoint ? savingNodes(spec.checkpoint, attempt.parts.length) : undefined,
-      hash: supports(attempt, "blake3") ? ("blake3" as const) : ("sha256" as const),
       // One more, because each waits for the disk much of the time.
       lanes: lanes.count + 1,
       attempt: entryKey(entry),
@@ -173,8 +171,7 @@ export class WatchedDirectory {
       ending: this.isStopping ? "stopped" : "",
       ...end,
       ranks,
-      // An older first node takes only the empty text for a read.
-      restored: restored === "read" && !supports(this.entry.attempt, "resumeTests") ? "" : restored,
+      restored,
       cutOffMs: cutOffAt === null ? 0 : performance.now() - cutOffAt,
     };
   }

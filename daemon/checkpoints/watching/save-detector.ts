@@ -44,13 +44,13 @@ export class SaveDetector {
   /** Of a million new files, most are alike, and share a value: they were rewritten at their ctime. */
   readonly #tracked = new Map<string, Omit<Tracked, "scanned" | "rewrittenAtMs">>();
   #listing: Listing = new Map();
-  #activity: { readonly at: number; readonly path: string };
+  #activeAt: number;
   #savedBytes = 0;
   #changedAt: number;
 
   constructor(sample: Sampler, now: number) {
     this.#sample = sample;
-    this.#activity = { at: now, path: "" };
+    this.#activeAt = now;
     this.#changedAt = now;
   }
 
@@ -64,9 +64,9 @@ export class SaveDetector {
     return (this.#find(path)?.rewrittenAtMs ?? Infinity) <= ctimeMs;
   }
 
-  /** The time of the newest scan that has found a save in progress, and an entry that showed it. */
-  get activity(): { readonly at: number; readonly path: string } {
-    return this.#activity;
+  /** The time of the newest scan that has found a save in progress. */
+  get activeAt(): number {
+    return this.#activeAt;
   }
 
   /** The sum of the bytes that saves have written. */
@@ -86,7 +86,7 @@ export class SaveDetector {
       if (!listing.has(path)) {
         this.#tracked.delete(path);
         this.#changedAt = now;
-        if (!isKnownLog(path)) this.#activity = { at: now, path };
+        if (!isKnownLog(path)) this.#activeAt = now;
       }
     let samples = 0;
     const { rewrittenAtMs: _, ...fresh } = {
@@ -109,7 +109,7 @@ export class SaveDetector {
         before === undefined && sample === null ? fresh : { ...change, digest: sample?.digest },
       );
       if (this.isLog(path)) continue;
-      this.#activity = { at: now, path };
+      this.#activeAt = now;
       if (!hasGrown || !holdsWeights(before.scanned)) onWrite?.(scanned);
       this.#savedBytes += scanned.size - (hasGrown ? before.scanned.size : 0);
     }

@@ -13,7 +13,7 @@ import { isConfined, type Principal } from "../../../model/users/principal.ts";
 import { Interrupted } from "../../../transfer/faults.ts";
 import { TREE_FILES_MAX } from "../../../transfer/manifest.ts";
 import { Receipts, receiptsFolder } from "../../artifacts/receipts.ts";
-import { makeSecondCopy, takesBlake3 } from "../../artifacts/second-copy.ts";
+import { makeSecondCopy } from "../../artifacts/second-copy.ts";
 import { CallError, callErrorOf } from "../../mesh/call-error.ts";
 import { findUser, userOfJob } from "../../executor/run-as.ts";
 import { abortedBy, waitForDrain } from "../../mesh/server-streams.ts";
@@ -46,12 +46,11 @@ export function contentCalls(
           root: { owner, isCode: call.request.isCode || undefined },
           receipts: receiptsFolder(receiptsRoot, authenticate(call).workspace),
         };
-        const blake3 = await takesBlake3(mesh);
         const { bavail, bsize } = await statfs(dirname(transfers.store));
         const limits = { filesMax: TREE_FILES_MAX, freeBytes: bavail * bsize };
         const { id, bytes } = await transfers.receive(
           sender,
-          (grant) => call.write({ grant, blake3, zstd: true, ...limits }),
+          (grant) => call.write({ grant, blake3: true, zstd: true, ...limits }),
           abortedBy(call),
         );
         const copied = makeSecondCopy(mesh, id, "peer.keepTree", { id, bytes, from: [mesh.self] });
@@ -93,7 +92,7 @@ export function contentCalls(
 
 /** The same between daemons. `runAs` is the user whom this node gives to jobs that name none. */
 export function contentPeerCalls(
-  { blobStore, transfers, steps, receiptsRoot, logCopies, logShipper }: NodeStorage,
+  { blobStore, transfers, receiptsRoot, logCopies, logShipper }: NodeStorage,
   runAs: string | undefined,
 ): Pick<
   PeerHandlers,
@@ -113,8 +112,8 @@ export function contentPeerCalls(
     KeepContent: (call, callback) => {
       const gone = new AbortController();
       call.on("cancelled", () => gone.abort());
-      const { id, from, isOver } = call.request;
-      (isOver ? blobStore.drop(id) : blobStore.keep(id, from, gone.signal)).then(
+      const { id, from } = call.request;
+      blobStore.keep(id, from, gone.signal).then(
         () => callback(null, {}),
         (error: unknown) => callback(faultOf(error)),
       );
@@ -129,7 +128,7 @@ export function contentPeerCalls(
       sizes: await logCopies.append(request.origin, request.ranges),
     })),
     CopyLogs: unary(({ request }) => logShipper.copy(request.origin, request.to).then(() => ({}))),
-    ShareStep: (call, callback) => callback(null, steps.answer(call.request)),
+    ShareStep: (_, callback) => callback({ code: status.UNIMPLEMENTED }),
     LookForFolder: (call, callback) => {
       const { path, runAs: named, confined } = call.request;
       const user = userOfJob({ ...(named !== "" && { runAs: named }), confined }, runAs);
@@ -147,10 +146,7 @@ function lookOn(
 ): Promise<LookForFolderReply | undefined> {
   const line = peers.connection(name);
   if (line === null) return Promise.resolve(undefined);
-  return callUnary(line.peer, "lookForFolder", request, { timeoutMs: LOOK_MS_MAX }).catch(
-    // A daemon of an older version cannot say. Its jobs start in the folder, as they always did.
-    (error: unknown) => (hasErrorCode(error, status.UNIMPLEMENTED) ? { found: true } : undefined),
-  );
+  return callUnary(line.peer, "lookForFolder", request, { timeoutMs: LOOK_MS_MAX }).catch(() => undefined);
 }
 
 function answer(call: { emit(event: "error", error: CallError): boolean }, work: () => Promise<void>): void {

@@ -17,7 +17,6 @@ import { CopySpace } from "../../disk-space/copy-space.ts";
 import { LeaderClient } from "../../mesh/leader-client.ts";
 import type { DataFolder } from "../../setup/data-folder.ts";
 import { openVolumes } from "../../volumes/open-volumes.ts";
-import { LegacyCheckpoints } from "../../checkpoints/legacy/legacy-checkpoints.ts";
 import { Checkpoints } from "../../checkpoints/checkpoints.ts";
 import { Transfers, type TransfersOptions } from "../../artifacts/streams/transfers.ts";
 import { fetchItems, ItemBatches } from "../../agent/staging/item-batches.ts";
@@ -52,7 +51,6 @@ export interface NodeStorage {
   readonly blobStore: BlobStore;
   readonly results: KeptResults;
   readonly manifests: Manifests;
-  readonly steps: LegacyCheckpoints;
   readonly transfers: Transfers;
   readonly checkpoints: Checkpoints;
   readonly folders: FolderServer;
@@ -68,7 +66,6 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
   const blobStore = new BlobStore({ ...options, folder: folders.contents });
   const results = new KeptResults(join(folders.contents, "results"));
   const logCopies = new LogCopies(join(folders.scratch, "log-copies"));
-  const steps = new LegacyCheckpoints({ blobStore, ...options });
   const transfers = new Transfers({ ...options, store: join(folders.scratch, "block-store") });
   ending.addEventListener("abort", () => transfers.stop());
   const dataSets = new DataSets(folders.dataSets, blobStore, transfers, options);
@@ -112,7 +109,7 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
     coverage,
     isUnpacked,
     transfers,
-    legacy: steps,
+    blobStore,
     withSpace,
     ending,
   });
@@ -137,7 +134,6 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
     blobStore,
     results,
     manifests,
-    steps,
     transfers,
     checkpoints,
     mesh: options,

@@ -59,7 +59,7 @@ export function holderCalls(options: HolderOptions) {
     return step;
   };
   return {
-    KeepResults: unary((call, signal) => results.take(call, signal).then(() => ({}))),
+    KeepResults: (_, callback) => callback({ code: status.UNIMPLEMENTED }),
     ListHeldFiles: (call) =>
       stream(call, async function* () {
         const part = { ...call.request, node: self };

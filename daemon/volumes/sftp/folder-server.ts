@@ -10,7 +10,6 @@ import type { FolderBytes, FolderBytes__Output } from "../../../proto/gen/gpumes
 import type { SharedFolder__Output } from "../../../proto/gen/gpumesh/v1/SharedFolder.ts";
 import { errorMessage } from "../../../runtime/errors.ts";
 import { every } from "../../../runtime/periodic.ts";
-import { pump } from "../../../runtime/streams.ts";
 import { installAdvice } from "../../../runtime/system-packages.ts";
 import { CODE_FOLDER_NAME } from "../../../launch/layout.ts";
 import { FOLDER_DOMAIN } from "../../../transfer/stream.ts";
@@ -30,14 +29,12 @@ import { WorkerProcess } from "../../workers/worker-process.ts";
 import { findSftpServer } from "../kinds.ts";
 import { describeReadError } from "../observers/guard-volume.ts";
 import {
-  connectToSession,
   endSession,
   listSessions,
   removeStaleSockets,
   sessionsFolder,
   type NotedSession,
 } from "./session-sockets.ts";
-import { messagesOn } from "./session.ts";
 import type { calls, SftpServer, Window } from "./sftp-worker.ts";
 import { WorkerPerNode } from "./worker-per-node.ts";
 
@@ -156,20 +153,21 @@ export class FolderServer implements ServedFolders {
   async #serve(call: Call, wanted: Partial<SharedFolder__Output>): Promise<void> {
     const name = wanted.session || randomUUID();
     if (!/^[\da-f-]{36}$/.test(name)) throw refusal("the id of a session must be a UUID");
-    const [, part = null] = (wanted.raw && /^(\d+\.\d+)\/\.$/.exec(wanted.shared ?? "")) || [];
+    if (!wanted.raw) throw refusal("this node serves folders only over raw streams");
+    const [, part = null] = /^(\d+\.\d+)\/\.$/.exec(wanted.shared ?? "") ?? [];
     const node = peerKey(call).toString("hex");
     await this.#workers.use(node, (worker) => {
       const session = { session: name, part, node, worker };
-      return wanted.resume ? this.#attach(call, session, wanted.raw) : this.#open(call, session, wanted);
+      return wanted.resume ? this.#attach(call, session) : this.#open(call, session, wanted);
     });
   }
 
   /** Resolves when the call or the session has ended. */
-  async #attach(call: Call, session: Session, isRaw = false): Promise<void> {
+  async #attach(call: Call, session: Session): Promise<void> {
     if (call.cancelled) return;
     this.#attached.set(call, session);
     try {
-      await (isRaw ? this.#grant(call, session) : this.#relay(call, session.session));
+      await this.#grant(call, session);
     } finally {
       this.#attached.delete(call);
       this.#detachedAt = performance.now();
@@ -179,7 +177,7 @@ export class FolderServer implements ServedFolders {
   async #open(
     call: Call,
     session: Session,
-    { user, shared = "", job = 0, cacheBytes = 0, raw }: Partial<SharedFolder__Output>,
+    { user, shared = "", job = 0, cacheBytes = 0 }: Partial<SharedFolder__Output>,
   ): Promise<void> {
     const { jobsDir, runAs: byDefault } = this.#options;
     const program = findSftpServer();
@@ -192,7 +190,7 @@ export class FolderServer implements ServedFolders {
     while (!existsSync(join(jobsDir, shared)) && !call.cancelled) await sleep(LOOK_MS);
     const start = (argv: readonly string[]): Promise<void> =>
       this.#start(call, { ...session, job, shared, cacheBytes, argv }).then(() =>
-        this.#attach(call, session, raw),
+        this.#attach(call, session),
       );
     if (as.kind === "daemon") return start([program]);
     const argv = asUser(as.user, [program]);
@@ -271,17 +269,6 @@ export class FolderServer implements ServedFolders {
     await Promise.all(workers.values().map((worker) => worker.call("setWindows", windows)));
     // A slow node may mount only now, and must not wait for a window.
     for (const part of parts) if (this.#options.deadlineMs(part) === undefined) await this.#endSessions(part);
-  }
-
-  /** For attempts before format 5, the messages go through the call. */
-  async #relay(call: Call, session: string): Promise<void> {
-    const socket = await connectToSession(this.#sockets, session);
-    if (socket === null) throw refusal(ENDED);
-    if (call.cancelled) return void socket.destroy();
-    call.on("cancelled", () => socket.destroy());
-    const replies = call.pipe(messagesOn(socket)).on("end", () => call.end());
-    pump(replies, call, (reply: FolderBytes) => reply);
-    await new Promise((resolve) => socket.once("close", resolve));
   }
 
   /** A client that dies, or unmounts during an outage, cannot end its session. */

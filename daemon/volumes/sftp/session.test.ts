@@ -64,13 +64,3 @@ it("keeps only the requests that have no answer", async () => {
   client.reconnect();
   expect(client.outbox).toMatchObject([{ data: Buffer.from("second") }]);
 });
-
-it("takes the messages of a daemon before format 3, and keeps nothing for it", async () => {
-  const end = new End();
-  await end.write("request");
-  for (const text of ["a", "b"])
-    end.connection.push({ sequence: 0, acknowledged: 0, data: Buffer.from(text) });
-  await nextTurn();
-  end.reconnect();
-  expect([end.read, end.session.isResumable, end.outbox]).toEqual(["ab", false, []]);
-});

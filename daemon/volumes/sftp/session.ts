@@ -35,7 +35,7 @@ export class SftpSession {
     this.#output = stdout.pause().on("data", (data: Buffer) => this.#send(data));
   }
 
-  /** False until the other end has sent something, and if it is older than format 3. */
+  /** False until the other end has sent something. */
   get isResumable(): boolean {
     return this.#received > 0;
   }
@@ -67,8 +67,7 @@ export class SftpSession {
   }
 
   #receive({ sequence, acknowledged, data }: Message, connection: Connection): void {
-    if (sequence === 0) this.#unacknowledged.length = 0;
-    else if (sequence <= this.#received) return;
+    if (sequence <= this.#received) return;
     this.#received = sequence;
     while ((this.#unacknowledged[0]?.sequence ?? Infinity) <= acknowledged) this.#unacknowledged.shift();
     if (data.length === 0) this.#input.end();

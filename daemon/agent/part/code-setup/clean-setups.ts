@@ -20,7 +20,7 @@ const COMPILE_CACHE_LINK = join(TMP_FOLDER_NAME, COMPILE_CACHE_NAME);
 /**
  * Removes results and layers that no job has used for days, an unused compile cache that is old or too large, and unused environments
  * that were replaced or never finished. The other words are the attempts that are not over. Their links are read and not
- * followed, because they may lead into a view. An attempt that an older release has begun has a link, but no `used-by`.
+ * followed, because they may lead into a view.
  *
  * Environments go without the lock, which a queue of setups may hold for hours. One that has been unused cannot become
  * current, and one that is not current gets no new user: hence the order of the three checks.

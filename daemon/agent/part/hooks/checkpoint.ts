@@ -1,6 +1,5 @@
 import { join } from "node:path";
-import { CHECKPOINT_MARK_NAME, CODE_FOLDER_NAME, TMP_FOLDER_NAME } from "../../../../launch/layout.ts";
-import { supports } from "../../../../model/format.ts";
+import { CHECKPOINT_MARK_NAME, CODE_FOLDER_NAME } from "../../../../launch/layout.ts";
 import { bucketUrl } from "../../../../model/job/export.ts";
 import { ProgressMeter } from "../../../artifacts/progress.ts";
 import type { AssignedEntry } from "../../ledger.ts";
@@ -32,14 +31,13 @@ export function checkpointLocation(
     ...chosen,
     entry,
     attemptDir: handle.dir,
-    held: join(handle.dir, TMP_FOLDER_NAME, ".steps"),
     mark: join(handle.dir, CHECKPOINT_MARK_NAME),
     user: setup.user,
     runningMs,
     pids: () => [...executor.pids(handle), ...folders.pids(handle.id)],
     freeze: async (forMs) => {
       // The first node holds the writes of these ranks, and a rank that waits for one cannot be frozen.
-      if (chosen.kind === "stand-in" && plan.hasRawStreams) return;
+      if (chosen.kind === "stand-in") return;
       await folders.hold(handle.id, forMs);
       await executor.freeze(handle, forMs);
     },
@@ -80,7 +78,7 @@ export function checkpointOf(
       const readiness = await checkpoints
         .restore(place, { signal, onBytes }, bucket && secrets.ofVolumes[bucket.path])
         .finally(() => (activity = null));
-      const isTimed = readiness.kind === "prepared" && all > 0 && supports(entry.attempt, "goodput");
+      const isTimed = readiness.kind === "prepared" && all > 0;
       return isTimed ? { ...readiness, restoreMs: Math.round(performance.now() - beganMs) } : readiness;
     },
     activity: () => checkpoints.activity(plan.handle.id) ?? activity,

@@ -1,8 +1,6 @@
 import { errorMessage } from "../../../../runtime/errors.ts";
 import { ImageError, OutageError } from "../../../executor/containers/outage.ts";
 import type { RegistryLogin } from "../../../executor/executor.ts";
-import { supports } from "../../../../model/format.ts";
-import type { Attempt } from "../../../../model/job/job.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { READY, type PreparationHook, type Readiness } from "./hook.ts";
@@ -19,7 +17,7 @@ export function containerOf(
   mountsAreThere: Promise<void>,
 ): PreparationHook {
   return {
-    begin: async ({ attempt }, signal) => {
+    begin: async (_, signal) => {
       if (setup.container === undefined) return READY;
       const aborted = Promise.withResolvers<void>();
       signal.addEventListener("abort", () => aborted.resolve(), { once: true });
@@ -31,10 +29,10 @@ export function containerOf(
           Promise.race([mountsAreThere, aborted.promise]),
         );
         const image = container?.resolved;
-        return image && supports(attempt, "imageDigests") ? { kind: "prepared", image } : READY;
+        return image ? { kind: "prepared", image } : READY;
       } catch (error) {
         return {
-          ...toRefusal(error, attempt),
+          ...toRefusal(error),
           ...(error instanceof OutageError && { outage: error.outage }),
         };
       }
@@ -44,10 +42,7 @@ export function containerOf(
 }
 
 /** Tells the leader also whether the job's image is to blame. */
-export function toRefusal(
-  error: unknown,
-  attempt: Attempt,
-): Extract<Readiness, { readonly kind: "refused" }> {
-  const isOfImage = error instanceof ImageError && supports(attempt, "blame");
+export function toRefusal(error: unknown): Extract<Readiness, { readonly kind: "refused" }> {
+  const isOfImage = error instanceof ImageError;
   return { kind: "refused", reason: errorMessage(error), ...(isOfImage && { blame: error.blame }) };
 }

@@ -77,22 +77,22 @@ export class JobCommands implements PreparationHook {
   /** The step before `begin`. */
   readonly setup: PreparationHook = {
     begin: (entry, signal) =>
-      this.#run(entry, async () => {
+      this.#run(async () => {
         await this.#startImage(entry, signal);
         return this.#setUp(entry, signal);
       }),
   };
 
-  readonly begin = (entry: AssignedEntry, signal: AbortSignal): Promise<Readiness> =>
-    this.#run(entry, async () => readyUnless(await this.#failure(signal)));
+  readonly begin = (_: AssignedEntry, signal: AbortSignal): Promise<Readiness> =>
+    this.#run(async () => readyUnless(await this.#failure(signal)));
 
   /** @throws ExecutorError `no-deadline-ahead` while the part has no lease: call again */
-  async #run({ attempt }: AssignedEntry, step: () => Promise<Readiness>): Promise<Readiness> {
+  async #run(step: () => Promise<Readiness>): Promise<Readiness> {
     try {
       return await step();
     } catch (error) {
       if (error instanceof ExecutorError && error.code === "no-deadline-ahead") throw error;
-      return toRefusal(error, attempt);
+      return toRefusal(error);
     } finally {
       this.#isRunning = false;
     }

@@ -19,7 +19,8 @@ it.for(Object.entries({ fails: FAILS, "is stopped": RUNS }))(
   async ([, program]) => {
     const node = await nodeWith({ program: () => program });
     await node.part.start();
-    const [model, log] = [join(node.part.handle.dir, "model"), node.part.log("task-0")!];
+    const code = join(node.part.handle.dir, "code");
+    const [model, log] = [join(code, "model"), node.part.log("task-0")!];
     writeFileSync(model, "weights");
     writeFileSync(log.stdoutPath, "loss=1\n");
     writeFileSync(log.stderrPath, "");
@@ -36,7 +37,7 @@ it.for(Object.entries({ fails: FAILS, "is stopped": RUNS }))(
     await node.part.stop(0);
     expect(synced.filter((path) => path.includes("/logs/"))).toEqual([log.stdoutPath]);
     expect(programs.mock.calls.map(([, words]) => words)).toContainEqual(
-      expect.arrayContaining([expect.stringContaining("sync "), node.part.handle.dir]),
+      expect.arrayContaining([expect.stringContaining("sync "), code]),
     );
   },
 );

@@ -2,7 +2,6 @@ import { readdir } from "node:fs/promises";
 import { errorMessage, hasErrorCode } from "../../../../runtime/errors.ts";
 import { CODE_FOLDER_NAME, isWithin, PREMADE_FOLDER_NAMES } from "../../../../launch/layout.ts";
 import { SHARED_FOLDER_NAME } from "../../../../launch/shared-folder.ts";
-import { supports } from "../../../../model/format.ts";
 import { findFiles } from "../../../artifacts/results/find-files.ts";
 import { isLog, type WrittenFolder } from "../../../artifacts/results/made-results.ts";
 import type { AssignedEntry } from "../../ledger.ts";
@@ -37,7 +36,6 @@ export function resultsOf(
         job,
         attempt: attempt.number,
         keep,
-        isRecorded: supports(attempt, "deletionGate"),
         folders,
         user,
         onBytes,
@@ -120,7 +118,7 @@ export async function beginHashing(
 export async function hasNoResults(places: JobPlaces, entry: AssignedEntry): Promise<boolean> {
   const { dir, folders } = writtenFolders(places, entry);
   for (const folder of folders) if (await mayHaveResults(folder, dir)) return false;
-  return supports(entry.attempt, "artifacts");
+  return true;
 }
 
 /** Any other folder may be on a file system that hangs. */

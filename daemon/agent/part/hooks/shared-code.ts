@@ -23,7 +23,7 @@ const LINK = `[ ! -d "$2" ] || chmod -R u+rwX "$2"; rm -rf "$2" "$2.entries" "$3
 /** Tells the other nodes that the first one's copy is complete, and serves it until their ranks have ended too. */
 export function offerCode(
   { storage }: Pick<PartContext, "storage">,
-  { handle, setup, hasRawStreams }: PartPlan,
+  { handle, setup }: PartPlan,
 ): PreparationHook {
   return {
     begin: async ({ spec, attempt, partIndex }) => {
@@ -31,7 +31,7 @@ export function offerCode(
       return readyUnless(await runScript(`touch "$1"`, [join(handle.dir, CODE_READY_MARK)], setup.user));
     },
     save: async ({ kind, spec, attempt, partIndex }) => {
-      if (partIndex === 0 && sharesCode(spec, attempt) && hasRawStreams)
+      if (partIndex === 0 && sharesCode(spec, attempt))
         await storage.folders.finish(handle.id, kind === "started" ? stopGraceMs(spec) + STOP_MS_MAX : 0);
       return null;
     },

@@ -17,8 +17,6 @@ export interface PartVolumes {
   /** The user whose job they are for; undefined for the daemon's own. */
   readonly user: string | undefined;
   readonly kept: readonly KeptFolder[];
-  /** As in `PartPlan`. */
-  readonly hasRawStreams?: boolean;
 }
 
 /** A folder into which the job writes, maybe on a volume. The node keeps copies, which stand in its place after the end. */
@@ -76,8 +74,7 @@ export class VolumesHook implements PreparationHook {
     this.#context = context;
     this.#plan = plan;
     const { handle, mountRoot, volumes, setup } = plan;
-    const wanted = { part: handle.id, root: mountRoot, volumes, user: setup.user };
-    this.#wanted = { ...wanted, kept: keptFolders(plan), hasRawStreams: plan.hasRawStreams };
+    this.#wanted = { part: handle.id, root: mountRoot, volumes, user: setup.user, kept: keptFolders(plan) };
     this.#secrets = secrets;
   }
 

@@ -11,7 +11,7 @@ import type { WantedData } from "../../part/job-storage.ts";
 /** The files are read-only, so a job cannot change by mistake what others read too. */
 const UNPACK = `umask 022; tar -x --no-same-owner --no-same-permissions -f - && chmod -R a-w,a+rX .`;
 
-/** For a data set that was put before format 3, or with `putContent`. */
+/** For a data set that is stored as a tar file, as `putContent` does. */
 export async function bringTarData(
   contents: BlobStore,
   { name, content, gang, onBytes }: WantedData,
