@@ -93,7 +93,11 @@ function previousOutputs(input: LaunchInput): Readonly<Record<string, string>> {
       ? null
       : sourcesOf({
           ...input,
-          attempt: { ...attempt, number: previous },
+          attempt: {
+            ...attempt,
+            number: previous,
+            ...(input.previousStartsInAttemptFolder && { startsInAttemptFolder: true }),
+          },
           paths: { ...paths, attemptDir: paths.previousDir, shortAttemptDir: paths.previousDir },
         });
   const entries = spec.outputDirectories.map(({ id }) => {

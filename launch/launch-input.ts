@@ -8,6 +8,8 @@ export interface LaunchInput {
   readonly job: JobId;
   readonly spec: JobSpec;
   readonly attempt: Attempt;
+  /** As in `Attempt`, of the one in `previousDir`. */
+  readonly previousStartsInAttemptFolder?: boolean;
   /** Counts from 0, which is the head. */
   readonly partIndex: number;
   readonly paths: NodePaths;

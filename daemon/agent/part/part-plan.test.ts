@@ -4,6 +4,7 @@ import { afterEach, expect, it } from "vitest";
 import { jobId } from "../../../model/ids.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
 import { assignedEntry, cleanUp, jobSpec, temporaryFolder } from "../testing/agent.fixture.ts";
+import { Ledger } from "../ledger.ts";
 import { planPart } from "./part-plan.ts";
 
 afterEach(cleanUp);
@@ -81,3 +82,19 @@ it.each([
     expect(launch.kind === "refused" ? launch.reason : volumes[0]?.source).toContain(result);
   },
 );
+
+it.each([
+  [{}, "/data/jobs/7.1/code/work/"],
+  [{ startsInAttemptFolder: true }, "/data/jobs/7.1/work/"],
+] as const)("finds the output of a previous attempt with %j below %s", async (facts, folder) => {
+  const outputDirectories = [{ id: "MODEL", pathPrefix: "$GPUMESH_JOB_TEMP", pathSuffix: "m" }];
+  const entry = await assignedEntry({ spec: { ...jobSpec(1), outputDirectories } });
+  const ledger = await Ledger.open(temporaryFolder());
+  await ledger.write({ ...entry, kind: "stopped", attempt: { ...entry.attempt, ...facts } });
+  const paths = { rshProgram: "/rsh", path: "/bin", home: "/root" };
+  const { launch } = planPart(
+    { jobsDir: "/data/jobs", paths, runAs: undefined, ledger },
+    { ...entry, attempt: { ...entry.attempt, number: 2, previous: 1 } },
+  );
+  expect(launch).toHaveProperty("environment.GPUMESH_PREV_OUTPUT_MODEL", expect.stringContaining(folder));
+});

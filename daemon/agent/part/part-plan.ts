@@ -75,7 +75,7 @@ export interface PartPlan extends Omit<StablePaths, "view"> {
 }
 
 export function planPart(
-  context: Pick<PartContext, "jobsDir" | "paths" | "runAs"> & Partial<Pick<PartContext, "gpus">>,
+  context: Pick<PartContext, "jobsDir" | "paths" | "runAs"> & Partial<Pick<PartContext, "gpus" | "ledger">>,
   entry: AssignedEntry,
 ): PartPlan {
   const { job, spec, partIndex } = entry;
@@ -98,6 +98,10 @@ export function planPart(
   const home = user === "nobody" ? homeOfNobody : (meshHome ?? found?.home ?? context.paths.home);
   const { previous } = attempt;
   const previousDir = previous === null ? null : join(context.jobsDir, attemptKey(job, previous));
+  const before =
+    previous !== null && spec.outputDirectories.length > 0
+      ? context.ledger?.get(attemptKey(job, previous))
+      : undefined;
   const written = volumesOf(entry);
   const mountRoot = join(dirname(context.jobsDir), "volumes", entryKey(entry));
   const { short, viewRoot, ...common } = context.paths;
@@ -125,6 +129,8 @@ export function planPart(
     job,
     spec,
     attempt,
+    previousStartsInAttemptFolder:
+      before?.kind !== "tombstone" && before?.attempt.startsInAttemptFolder === true,
     partIndex,
     paths: jobPaths,
     gpus,
