@@ -38,12 +38,6 @@ export function expandShorthands(document: unknown): LongForm {
   return file;
 }
 
-/** Whether the job or one of its alternatives has one of them. */
-export function hasShorthands(job: Entries, shape: object = shorthandShape): boolean {
-  const names = [job, job["alternatives"]].flat().filter(isObject).flatMap(Object.keys);
-  return names.some((name) => Object.hasOwn(shape, name));
-}
-
 /** The shorthands that say how `command` starts. */
 export const START_NAMES = ["launcher", "everyNode", "mpi", "processes"] as const;
 

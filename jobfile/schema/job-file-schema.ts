@@ -429,8 +429,41 @@ const WORKDIR =
   "an absolute path, or one that starts with a $VARIABLE; only gpumesh job submit and gpumesh sweep create upload a relative folder";
 const { only, except } = nativeOnlyShape.nodeNames.unwrap().shape;
 
-/** Shorthands that daemons before format 9 cannot read. */
-export const runOptionShape = {
+/** Short for longer properties, see `shorthands.ts`. */
+export const shorthandShape = {
+  command: z
+    .union([filledText("a command line"), list(text("a word")).min(1, COMMAND)], COMMAND)
+    .describe(
+      "The command to run, as you would type it after `gpumesh run --`. Give one string, or a list of words. A launcher such as torchrun starts on each node. Any other command starts only on the first node. See docs/jobs/launchers.md.",
+    )
+    .optional(),
+  launcher: z
+    .enum(COMMAND_LAUNCHERS, COMMAND_LAUNCHERS.join(", "))
+    .describe(
+      "Sets up a cluster of this framework on the job's nodes, and runs `command` in it. See docs/jobs/launchers.md.",
+    )
+    .optional(),
+  nodes: z
+    .union(
+      [nodeCount, z.string(NODE_RANGE_ALLOWED).regex(NODE_RANGE_PATTERN, NODE_RANGE_ALLOWED)],
+      NODE_RANGE_ALLOWED,
+    )
+    .describe("Short for nodeCount. A range such as `2:4` sets minNodeCount to 2 and nodeCount to 4.")
+    .optional(),
+  gpus: nativeOnlyShape.gpusPerNode.describe("Short for gpusPerNode."),
+  time: timeLimit
+    .describe(
+      "The time limit, such as 12h. `time: none` asks for the longest time that the pool allows. Short for constraints.maxWallClockTime. Default: the pool's default time limit, or no limit if the pool sets none.",
+    )
+    .optional(),
+  image: filledText("a container image")
+    .describe("Short for containerSettings.imageSourceRegistry.image.")
+    .optional(),
+  pull: pullPolicy.describe("Short for containerSettings.pull.").optional(),
+  entrypoint: z
+    .boolean("true or false; a command line belongs in command")
+    .describe("Short for containerSettings.entrypoint.")
+    .optional(),
   everyNode: z
     .boolean("true or false")
     .describe("Run `command` on each node, not only on the first. Default: false.")
@@ -472,44 +505,6 @@ export const runOptionShape = {
       "The job's working directory. With an absolute path, this is short for workingDirectory. A path such as `.` or `~/project` names a folder on your own machine, and `gpumesh job submit` uploads that folder, as it does with --workdir. A relative path starts from the directory in which you type the command.",
     )
     .optional(),
-};
-
-/** Short for longer properties, see `shorthands.ts`. */
-export const shorthandShape = {
-  command: z
-    .union([filledText("a command line"), list(text("a word")).min(1, COMMAND)], COMMAND)
-    .describe(
-      "The command to run, as you would type it after `gpumesh run --`. Give one string, or a list of words. A launcher such as torchrun starts on each node. Any other command starts only on the first node. See docs/jobs/launchers.md.",
-    )
-    .optional(),
-  launcher: z
-    .enum(COMMAND_LAUNCHERS, COMMAND_LAUNCHERS.join(", "))
-    .describe(
-      "Sets up a cluster of this framework on the job's nodes, and runs `command` in it. See docs/jobs/launchers.md.",
-    )
-    .optional(),
-  nodes: z
-    .union(
-      [nodeCount, z.string(NODE_RANGE_ALLOWED).regex(NODE_RANGE_PATTERN, NODE_RANGE_ALLOWED)],
-      NODE_RANGE_ALLOWED,
-    )
-    .describe("Short for nodeCount. A range such as `2:4` sets minNodeCount to 2 and nodeCount to 4.")
-    .optional(),
-  gpus: nativeOnlyShape.gpusPerNode.describe("Short for gpusPerNode."),
-  time: timeLimit
-    .describe(
-      "The time limit, such as 12h. `time: none` asks for the longest time that the pool allows. Short for constraints.maxWallClockTime. Default: the pool's default time limit, or no limit if the pool sets none.",
-    )
-    .optional(),
-  image: filledText("a container image")
-    .describe("Short for containerSettings.imageSourceRegistry.image.")
-    .optional(),
-  pull: pullPolicy.describe("Short for containerSettings.pull.").optional(),
-  entrypoint: z
-    .boolean("true or false; a command line belongs in command")
-    .describe("Short for containerSettings.entrypoint.")
-    .optional(),
-  ...runOptionShape,
 };
 
 const schemaReference = { $schema: text("a URL").optional() };

@@ -13,7 +13,6 @@ import { LIST_ENTRIES_MAX, NAME_LENGTH_MAX } from "../limits.ts";
 import { faultOfUnsupported } from "../batch-ai/not-supported.ts";
 import { meantByJobFile, parseJobDocument, type ParsedJob } from "../parse-job-file.ts";
 import { readDocument, type ReadDocument } from "../text/read-document.ts";
-import { runOptionShape } from "../schema/job-file-schema.ts";
 import { faultsOfIssues, refused } from "../schema/schema-faults.ts";
 import { record, resourceName, text, wholeNumber } from "../schema/schema-parts.ts";
 import { PLACEHOLDER, withLiteralsByVariable } from "./literal-values.ts";
@@ -26,7 +25,6 @@ import {
   type SweepParameter,
   type SweepSpace,
 } from "./sweep-space.ts";
-import { hasShorthands } from "../shorthands.ts";
 import { toJobSpec } from "../to-job-spec.ts";
 import { defined, given } from "../../model/defined.ts";
 import { METRIC_GOALS } from "../../model/metrics/metric.ts";
@@ -169,12 +167,6 @@ export interface ParsedSweep {
   readonly rules: SweepRules;
   /** Of its own settings. Each trial has those of its job. */
   readonly warnings: readonly string[];
-  /** Its job has a property that daemons before format 3 cannot read. */
-  readonly hasShorthands: boolean;
-  /** The same for format 9. */
-  readonly hasRunOptions: boolean;
-  /** It has a parameter that is literal or named in lower case, which daemons before format 4 cannot read. */
-  readonly hasLiterals: boolean;
   /** A selection of the trials. It contains each value of each parameter at least once, up to a limit. */
   trialsToCheck(): Iterable<number>;
   /** The trial as the job that it becomes, or its faults. */
@@ -280,19 +272,11 @@ export function parseSweepFile(
   const job = withLiteralsByVariable(found.job, isLiteral);
   return {
     kind: "sweep",
-    hasLiterals: Object.entries(found.parameters).some(
-      ([key, { literal, sets = [] }]) =>
-        literal !== undefined || /[a-z]/.test(key + sets.flatMap(Object.keys).join()),
-    ),
     name: found.name,
     trials,
     atOnce: found.atOnce ?? AT_ONCE_DEFAULT,
     rules: rulesOf(found),
     warnings: [...warnOfSweep(found)],
-    hasShorthands: hasShorthands(found.job),
-    hasRunOptions:
-      hasShorthands(found.job, runOptionShape) ||
-      [found.job["secrets"]].flat().some((one) => typeof one === "string"),
     trialsToCheck: () =>
       trialsToCheck(
         trials,
