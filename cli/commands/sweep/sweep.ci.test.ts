@@ -239,7 +239,7 @@ describe("gpumesh sweep", () => {
     [1, { succeeded: 1 }, "stopped by alice"],
   ])("is waited for, with exit code %d for %j", async (exitCode, trialsByState, stopped) => {
     await bench.serve({
-      GetSweep: (_, reply) => reply(null, { ...sweep, trialsByState, stopped }),
+      GetSweep: (_, reply) => reply(null, { ...sweep, trialsByState, ended: true, stopped }),
       ListJobs: (_, reply) => reply(null, { jobs: [] }),
     });
     expect(await gpumesh("sweep", "wait", "9")).toMatchObject({
