@@ -68,7 +68,7 @@ async function logIn(text: string, contextDir: string, through: string | undefin
     (address.startsWith("127.") && !reply.addresses.some((one) => one.startsWith("127.")));
   await writeClientContext(contextDir, {
     credentials: {
-      authorityPem: reply.authorities || authorityPem,
+      authorityPem: reply.authorities,
       certificatePem: reply.certificate,
       privateKeyPem,
     },

@@ -52,7 +52,11 @@ afterEach(() => {
 async function renewedByMesh(certificatePem: string): Promise<RenewalAnswer> {
   const present = readIssued(mesh.authority.certificatePem, certificatePem);
   if (present === null) return { kind: "failed", reasons: ["unknown"] };
-  return { kind: "renewed", certificatePem: await renewed(mesh.authority, present, new Date(now)) };
+  return {
+    kind: "renewed",
+    certificatePem: await renewed(mesh.authority, present, new Date(now)),
+    authorities: mesh.authority.certificatePem,
+  };
 }
 
 async function after(days: number): Promise<void> {
@@ -109,7 +113,8 @@ describe("a daemon's own certificate", () => {
   it("stays as it is when the answer is the certificate of another key or name", async () => {
     for (const name of ["one", "two"]) {
       const { certificatePem } = await mesh.issue("daemon", name, { days: 365, now: new Date(now) });
-      answer = () => Promise.resolve({ kind: "renewed", certificatePem });
+      answer = () =>
+        Promise.resolve({ kind: "renewed", certificatePem, authorities: mesh.authority.certificatePem });
       await after(250);
       vi.advanceTimersByTime(600_000);
     }

@@ -31,9 +31,9 @@ export function readIssued(authorityPem: string, certificatePem: string): OwnCer
 export function withRenewed(
   present: Credentials,
   certificatePem: string,
-  authorities = "",
+  authorities: string,
 ): Credentials | null {
-  const next = readIssued(authorities || present.authorityPem, certificatePem);
+  const next = readIssued(authorities, certificatePem);
   const before = readIssued(present.authorityPem, present.certificatePem);
   const fits =
     next?.certificate.checkPrivateKey(createPrivateKey(present.privateKeyPem)) === true &&

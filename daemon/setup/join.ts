@@ -69,7 +69,7 @@ export async function joinMesh(options: JoinOptions): Promise<{ readonly meshId:
   // An interrupted init may have left this file.
   await folder.removeBootstrap();
   await writeDaemonCredentials(folder.identity, {
-    authorityPem: reply.authorities || authorityPem,
+    authorityPem: reply.authorities,
     certificatePem: reply.certificate,
     privateKeyPem: daemon.privateKeyPem,
   });
@@ -82,7 +82,7 @@ export async function joinMesh(options: JoinOptions): Promise<{ readonly meshId:
   if (newContext)
     await writeClientContext(contextDir, {
       credentials: {
-        authorityPem: reply.authorities || authorityPem,
+        authorityPem: reply.authorities,
         certificatePem: reply.clientCertificate,
         privateKeyPem: client.privateKeyPem,
       },

@@ -47,7 +47,7 @@ export async function newCredentials(
   const request = { name, certificateRequest: requestPem };
   const { certificate, authorities } = await askMesh(address, certificates, "issue", request);
   const context = {
-    credentials: { authorityPem: authorities || authorityPem, certificatePem: certificate, privateKeyPem },
+    credentials: { authorityPem: authorities, certificatePem: certificate, privateKeyPem },
     meshId: daemon.config.meshId,
     addresses: contextAddresses([address], folder.readDirectory()),
   };

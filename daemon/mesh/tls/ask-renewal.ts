@@ -7,7 +7,7 @@ import type { Directory } from "../members/directory.ts";
 const CALL_TIMEOUT_MS = 10_000;
 
 export type RenewalAnswer =
-  | { readonly kind: "renewed"; readonly certificatePem: string; readonly authorities?: string }
+  | { readonly kind: "renewed"; readonly certificatePem: string; readonly authorities: string }
   /** One line for each member that was asked. */
   | { readonly kind: "failed"; readonly reasons: readonly string[] };
 
