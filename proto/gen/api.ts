@@ -124,7 +124,6 @@ import type { JobSummary as _gpumesh_v1_JobSummary, JobSummary__Output as _gpume
 import type { JobVariable as _gpumesh_v1_JobVariable, JobVariable__Output as _gpumesh_v1_JobVariable__Output } from './gpumesh/v1/JobVariable.ts';
 import type { KeepContentReply as _gpumesh_v1_KeepContentReply, KeepContentReply__Output as _gpumesh_v1_KeepContentReply__Output } from './gpumesh/v1/KeepContentReply.ts';
 import type { KeepContentRequest as _gpumesh_v1_KeepContentRequest, KeepContentRequest__Output as _gpumesh_v1_KeepContentRequest__Output } from './gpumesh/v1/KeepContentRequest.ts';
-import type { KeepResultsInput as _gpumesh_v1_KeepResultsInput, KeepResultsInput__Output as _gpumesh_v1_KeepResultsInput__Output } from './gpumesh/v1/KeepResultsInput.ts';
 import type { KeepResultsReply as _gpumesh_v1_KeepResultsReply, KeepResultsReply__Output as _gpumesh_v1_KeepResultsReply__Output } from './gpumesh/v1/KeepResultsReply.ts';
 import type { KeptJoinToken as _gpumesh_v1_KeptJoinToken, KeptJoinToken__Output as _gpumesh_v1_KeptJoinToken__Output } from './gpumesh/v1/KeptJoinToken.ts';
 import type { KeptSecret as _gpumesh_v1_KeptSecret, KeptSecret__Output as _gpumesh_v1_KeptSecret__Output } from './gpumesh/v1/KeptSecret.ts';
@@ -236,7 +235,6 @@ import type { ReserveNodesRequest as _gpumesh_v1_ReserveNodesRequest, ReserveNod
 import type { ResetGpusReply as _gpumesh_v1_ResetGpusReply, ResetGpusReply__Output as _gpumesh_v1_ResetGpusReply__Output } from './gpumesh/v1/ResetGpusReply.ts';
 import type { ResetGpusRequest as _gpumesh_v1_ResetGpusRequest, ResetGpusRequest__Output as _gpumesh_v1_ResetGpusRequest__Output } from './gpumesh/v1/ResetGpusRequest.ts';
 import type { ResubmitJobRequest as _gpumesh_v1_ResubmitJobRequest, ResubmitJobRequest__Output as _gpumesh_v1_ResubmitJobRequest__Output } from './gpumesh/v1/ResubmitJobRequest.ts';
-import type { ResultsFolder as _gpumesh_v1_ResultsFolder, ResultsFolder__Output as _gpumesh_v1_ResultsFolder__Output } from './gpumesh/v1/ResultsFolder.ts';
 import type { ResumeJobRequest as _gpumesh_v1_ResumeJobRequest, ResumeJobRequest__Output as _gpumesh_v1_ResumeJobRequest__Output } from './gpumesh/v1/ResumeJobRequest.ts';
 import type { ResumeNodesRequest as _gpumesh_v1_ResumeNodesRequest, ResumeNodesRequest__Output as _gpumesh_v1_ResumeNodesRequest__Output } from './gpumesh/v1/ResumeNodesRequest.ts';
 import type { ResumeTest as _gpumesh_v1_ResumeTest, ResumeTest__Output as _gpumesh_v1_ResumeTest__Output } from './gpumesh/v1/ResumeTest.ts';
@@ -447,7 +445,6 @@ export interface ProtoGrpcType {
       JobVariable: MessageTypeDefinition<_gpumesh_v1_JobVariable, _gpumesh_v1_JobVariable__Output>
       KeepContentReply: MessageTypeDefinition<_gpumesh_v1_KeepContentReply, _gpumesh_v1_KeepContentReply__Output>
       KeepContentRequest: MessageTypeDefinition<_gpumesh_v1_KeepContentRequest, _gpumesh_v1_KeepContentRequest__Output>
-      KeepResultsInput: MessageTypeDefinition<_gpumesh_v1_KeepResultsInput, _gpumesh_v1_KeepResultsInput__Output>
       KeepResultsReply: MessageTypeDefinition<_gpumesh_v1_KeepResultsReply, _gpumesh_v1_KeepResultsReply__Output>
       KeptJoinToken: MessageTypeDefinition<_gpumesh_v1_KeptJoinToken, _gpumesh_v1_KeptJoinToken__Output>
       KeptSecret: MessageTypeDefinition<_gpumesh_v1_KeptSecret, _gpumesh_v1_KeptSecret__Output>
@@ -560,7 +557,6 @@ export interface ProtoGrpcType {
       ResetGpusReply: MessageTypeDefinition<_gpumesh_v1_ResetGpusReply, _gpumesh_v1_ResetGpusReply__Output>
       ResetGpusRequest: MessageTypeDefinition<_gpumesh_v1_ResetGpusRequest, _gpumesh_v1_ResetGpusRequest__Output>
       ResubmitJobRequest: MessageTypeDefinition<_gpumesh_v1_ResubmitJobRequest, _gpumesh_v1_ResubmitJobRequest__Output>
-      ResultsFolder: MessageTypeDefinition<_gpumesh_v1_ResultsFolder, _gpumesh_v1_ResultsFolder__Output>
       ResumeJobRequest: MessageTypeDefinition<_gpumesh_v1_ResumeJobRequest, _gpumesh_v1_ResumeJobRequest__Output>
       ResumeNodesRequest: MessageTypeDefinition<_gpumesh_v1_ResumeNodesRequest, _gpumesh_v1_ResumeNodesRequest__Output>
       ResumeTest: MessageTypeDefinition<_gpumesh_v1_ResumeTest, _gpumesh_v1_ResumeTest__Output>

@@ -114,7 +114,6 @@ import type { JoinReply as _gpumesh_v1_JoinReply, JoinReply__Output as _gpumesh_
 import type { JoinRequest as _gpumesh_v1_JoinRequest, JoinRequest__Output as _gpumesh_v1_JoinRequest__Output } from './gpumesh/v1/JoinRequest.ts';
 import type { KeepContentReply as _gpumesh_v1_KeepContentReply, KeepContentReply__Output as _gpumesh_v1_KeepContentReply__Output } from './gpumesh/v1/KeepContentReply.ts';
 import type { KeepContentRequest as _gpumesh_v1_KeepContentRequest, KeepContentRequest__Output as _gpumesh_v1_KeepContentRequest__Output } from './gpumesh/v1/KeepContentRequest.ts';
-import type { KeepResultsInput as _gpumesh_v1_KeepResultsInput, KeepResultsInput__Output as _gpumesh_v1_KeepResultsInput__Output } from './gpumesh/v1/KeepResultsInput.ts';
 import type { KeepResultsReply as _gpumesh_v1_KeepResultsReply, KeepResultsReply__Output as _gpumesh_v1_KeepResultsReply__Output } from './gpumesh/v1/KeepResultsReply.ts';
 import type { KeptSecret as _gpumesh_v1_KeptSecret, KeptSecret__Output as _gpumesh_v1_KeptSecret__Output } from './gpumesh/v1/KeptSecret.ts';
 import type { KeptUpload as _gpumesh_v1_KeptUpload, KeptUpload__Output as _gpumesh_v1_KeptUpload__Output } from './gpumesh/v1/KeptUpload.ts';
@@ -217,7 +216,6 @@ import type { ReserveNodesRequest as _gpumesh_v1_ReserveNodesRequest, ReserveNod
 import type { ResetGpusReply as _gpumesh_v1_ResetGpusReply, ResetGpusReply__Output as _gpumesh_v1_ResetGpusReply__Output } from './gpumesh/v1/ResetGpusReply.ts';
 import type { ResetGpusRequest as _gpumesh_v1_ResetGpusRequest, ResetGpusRequest__Output as _gpumesh_v1_ResetGpusRequest__Output } from './gpumesh/v1/ResetGpusRequest.ts';
 import type { ResubmitJobRequest as _gpumesh_v1_ResubmitJobRequest, ResubmitJobRequest__Output as _gpumesh_v1_ResubmitJobRequest__Output } from './gpumesh/v1/ResubmitJobRequest.ts';
-import type { ResultsFolder as _gpumesh_v1_ResultsFolder, ResultsFolder__Output as _gpumesh_v1_ResultsFolder__Output } from './gpumesh/v1/ResultsFolder.ts';
 import type { ResumeJobRequest as _gpumesh_v1_ResumeJobRequest, ResumeJobRequest__Output as _gpumesh_v1_ResumeJobRequest__Output } from './gpumesh/v1/ResumeJobRequest.ts';
 import type { ResumeNodesRequest as _gpumesh_v1_ResumeNodesRequest, ResumeNodesRequest__Output as _gpumesh_v1_ResumeNodesRequest__Output } from './gpumesh/v1/ResumeNodesRequest.ts';
 import type { Secrets as _gpumesh_v1_Secrets, Secrets__Output as _gpumesh_v1_Secrets__Output } from './gpumesh/v1/Secrets.ts';
@@ -401,7 +399,6 @@ export interface ProtoGrpcType {
       JoinRequest: MessageTypeDefinition<_gpumesh_v1_JoinRequest, _gpumesh_v1_JoinRequest__Output>
       KeepContentReply: MessageTypeDefinition<_gpumesh_v1_KeepContentReply, _gpumesh_v1_KeepContentReply__Output>
       KeepContentRequest: MessageTypeDefinition<_gpumesh_v1_KeepContentRequest, _gpumesh_v1_KeepContentRequest__Output>
-      KeepResultsInput: MessageTypeDefinition<_gpumesh_v1_KeepResultsInput, _gpumesh_v1_KeepResultsInput__Output>
       KeepResultsReply: MessageTypeDefinition<_gpumesh_v1_KeepResultsReply, _gpumesh_v1_KeepResultsReply__Output>
       KeptSecret: MessageTypeDefinition<_gpumesh_v1_KeptSecret, _gpumesh_v1_KeptSecret__Output>
       KeptUpload: MessageTypeDefinition<_gpumesh_v1_KeptUpload, _gpumesh_v1_KeptUpload__Output>
@@ -515,7 +512,6 @@ export interface ProtoGrpcType {
       ResetGpusReply: MessageTypeDefinition<_gpumesh_v1_ResetGpusReply, _gpumesh_v1_ResetGpusReply__Output>
       ResetGpusRequest: MessageTypeDefinition<_gpumesh_v1_ResetGpusRequest, _gpumesh_v1_ResetGpusRequest__Output>
       ResubmitJobRequest: MessageTypeDefinition<_gpumesh_v1_ResubmitJobRequest, _gpumesh_v1_ResubmitJobRequest__Output>
-      ResultsFolder: MessageTypeDefinition<_gpumesh_v1_ResultsFolder, _gpumesh_v1_ResultsFolder__Output>
       ResumeJobRequest: MessageTypeDefinition<_gpumesh_v1_ResumeJobRequest, _gpumesh_v1_ResumeJobRequest__Output>
       ResumeNodesRequest: MessageTypeDefinition<_gpumesh_v1_ResumeNodesRequest, _gpumesh_v1_ResumeNodesRequest__Output>
       Secrets: MessageTypeDefinition<_gpumesh_v1_Secrets, _gpumesh_v1_Secrets__Output>

@@ -59,7 +59,6 @@ export function holderCalls(options: HolderOptions) {
     return step;
   };
   return {
-    KeepResults: (_, callback) => callback({ code: status.UNIMPLEMENTED }),
     ListHeldFiles: (call) =>
       stream(call, async function* () {
         const part = { ...call.request, node: self };

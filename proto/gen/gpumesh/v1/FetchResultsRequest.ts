@@ -6,9 +6,12 @@ export interface FetchResultsRequest {
   'jobId'?: (number | string | Long);
   'attempt'?: (number);
   /**
-   * As in ResultsFolder.
+   * The node on which the job has written them.
    */
   'node'?: (string);
+  /**
+   * As the paths of their files begin, such as `outputs/MODEL`.
+   */
   'names'?: (string)[];
   /**
    * Refuse them unless the disk has so much free.
@@ -40,9 +43,12 @@ export interface FetchResultsRequest__Output {
   'jobId': (number);
   'attempt': (number);
   /**
-   * As in ResultsFolder.
+   * The node on which the job has written them.
    */
   'node': (string);
+  /**
+   * As the paths of their files begin, such as `outputs/MODEL`.
+   */
   'names': (string)[];
   /**
    * Refuse them unless the disk has so much free.

@@ -7,7 +7,7 @@ export interface GrantFilesRequest {
   'jobId'?: (number | string | Long);
   'attempt'?: (number);
   /**
-   * As in ResultsFolder; no names for all folders.
+   * As in FetchResultsRequest; no names for all folders.
    */
   'node'?: (string);
   'names'?: (string)[];
@@ -29,7 +29,7 @@ export interface GrantFilesRequest__Output {
   'jobId': (number);
   'attempt': (number);
   /**
-   * As in ResultsFolder; no names for all folders.
+   * As in FetchResultsRequest; no names for all folders.
    */
   'node': (string);
   'names': (string)[];

@@ -44,7 +44,6 @@ import type { JoinReply as _gpumesh_v1_JoinReply, JoinReply__Output as _gpumesh_
 import type { JoinRequest as _gpumesh_v1_JoinRequest, JoinRequest__Output as _gpumesh_v1_JoinRequest__Output } from '../../gpumesh/v1/JoinRequest.ts';
 import type { KeepContentReply as _gpumesh_v1_KeepContentReply, KeepContentReply__Output as _gpumesh_v1_KeepContentReply__Output } from '../../gpumesh/v1/KeepContentReply.ts';
 import type { KeepContentRequest as _gpumesh_v1_KeepContentRequest, KeepContentRequest__Output as _gpumesh_v1_KeepContentRequest__Output } from '../../gpumesh/v1/KeepContentRequest.ts';
-import type { KeepResultsInput as _gpumesh_v1_KeepResultsInput, KeepResultsInput__Output as _gpumesh_v1_KeepResultsInput__Output } from '../../gpumesh/v1/KeepResultsInput.ts';
 import type { KeepResultsReply as _gpumesh_v1_KeepResultsReply, KeepResultsReply__Output as _gpumesh_v1_KeepResultsReply__Output } from '../../gpumesh/v1/KeepResultsReply.ts';
 import type { Leftovers as _gpumesh_v1_Leftovers, Leftovers__Output as _gpumesh_v1_Leftovers__Output } from '../../gpumesh/v1/Leftovers.ts';
 import type { LeftoversRequest as _gpumesh_v1_LeftoversRequest, LeftoversRequest__Output as _gpumesh_v1_LeftoversRequest__Output } from '../../gpumesh/v1/LeftoversRequest.ts';
@@ -342,21 +341,6 @@ export interface PeerClient extends grpc.Client {
   keepContent(argument: _gpumesh_v1_KeepContentRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_KeepContentReply__Output>): grpc.ClientUnaryCall;
   keepContent(argument: _gpumesh_v1_KeepContentRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_KeepContentReply__Output>): grpc.ClientUnaryCall;
   keepContent(argument: _gpumesh_v1_KeepContentRequest, callback: grpc.requestCallback<_gpumesh_v1_KeepContentReply__Output>): grpc.ClientUnaryCall;
-  
-  /**
-   * In place of FetchResults, to and from daemons before format 3.
-   */
-  KeepResults(metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_KeepResultsReply__Output>): grpc.ClientWritableStream<_gpumesh_v1_KeepResultsInput>;
-  KeepResults(metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_KeepResultsReply__Output>): grpc.ClientWritableStream<_gpumesh_v1_KeepResultsInput>;
-  KeepResults(options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_KeepResultsReply__Output>): grpc.ClientWritableStream<_gpumesh_v1_KeepResultsInput>;
-  KeepResults(callback: grpc.requestCallback<_gpumesh_v1_KeepResultsReply__Output>): grpc.ClientWritableStream<_gpumesh_v1_KeepResultsInput>;
-  /**
-   * In place of FetchResults, to and from daemons before format 3.
-   */
-  keepResults(metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_KeepResultsReply__Output>): grpc.ClientWritableStream<_gpumesh_v1_KeepResultsInput>;
-  keepResults(metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_KeepResultsReply__Output>): grpc.ClientWritableStream<_gpumesh_v1_KeepResultsInput>;
-  keepResults(options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_KeepResultsReply__Output>): grpc.ClientWritableStream<_gpumesh_v1_KeepResultsInput>;
-  keepResults(callback: grpc.requestCallback<_gpumesh_v1_KeepResultsReply__Output>): grpc.ClientWritableStream<_gpumesh_v1_KeepResultsInput>;
   
   /**
    * Answers once the called node has the whole tree on its disk.
@@ -835,11 +819,6 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
   KeepContent: grpc.handleUnaryCall<_gpumesh_v1_KeepContentRequest__Output, _gpumesh_v1_KeepContentReply>;
   
   /**
-   * In place of FetchResults, to and from daemons before format 3.
-   */
-  KeepResults: grpc.handleClientStreamingCall<_gpumesh_v1_KeepResultsInput__Output, _gpumesh_v1_KeepResultsReply>;
-  
-  /**
    * Answers once the called node has the whole tree on its disk.
    */
   KeepTree: grpc.handleUnaryCall<_gpumesh_v1_TreeRequest__Output, _gpumesh_v1_TreeReply>;
@@ -1005,7 +984,6 @@ export interface PeerDefinition extends grpc.ServiceDefinition {
   HasContent: MethodDefinition<_gpumesh_v1_HasContentRequest, _gpumesh_v1_HasContentReply, _gpumesh_v1_HasContentRequest__Output, _gpumesh_v1_HasContentReply__Output>
   Hold: MethodDefinition<_gpumesh_v1_HoldPing, _gpumesh_v1_HoldAnswer, _gpumesh_v1_HoldPing__Output, _gpumesh_v1_HoldAnswer__Output>
   KeepContent: MethodDefinition<_gpumesh_v1_KeepContentRequest, _gpumesh_v1_KeepContentReply, _gpumesh_v1_KeepContentRequest__Output, _gpumesh_v1_KeepContentReply__Output>
-  KeepResults: MethodDefinition<_gpumesh_v1_KeepResultsInput, _gpumesh_v1_KeepResultsReply, _gpumesh_v1_KeepResultsInput__Output, _gpumesh_v1_KeepResultsReply__Output>
   KeepTree: MethodDefinition<_gpumesh_v1_TreeRequest, _gpumesh_v1_TreeReply, _gpumesh_v1_TreeRequest__Output, _gpumesh_v1_TreeReply__Output>
   ListExpected: MethodDefinition<_gpumesh_v1_ListExpectedRequest, _gpumesh_v1_ListExpectedReply, _gpumesh_v1_ListExpectedRequest__Output, _gpumesh_v1_ListExpectedReply__Output>
   ListHeldAudit: MethodDefinition<_gpumesh_v1_ListAuditRequest, _gpumesh_v1_ListAuditReply, _gpumesh_v1_ListAuditRequest__Output, _gpumesh_v1_ListAuditReply__Output>
