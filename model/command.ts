@@ -126,7 +126,7 @@ export interface InitialiseMesh {
   /** The daemon that made the mesh; it becomes node number 1. */
   readonly founder: NodeId;
   /** The `FORMAT` of that daemon. */
-  readonly format?: number;
+  readonly format: number;
 }
 
 export interface AddJoinToken {
@@ -136,7 +136,6 @@ export interface AddJoinToken {
   /** SHA-256 of the secret, base64url. */
   readonly secretHash: string;
   readonly expiresAt: number;
-  /** Only from format 2 on. */
   readonly terms?: JoinTerms;
 }
 
@@ -151,7 +150,7 @@ export interface AdmitNode {
   readonly node: NodeId;
   readonly tokenId: string;
   readonly secretHash: string;
-  /** The node gets certificates that carry its number. Only from format 2 on. */
+  /** The node gets certificates that carry its number. */
   readonly numbered?: true;
 }
 
@@ -164,11 +163,11 @@ export interface ConfigureMesh {
   readonly voterReplaceAfterMs: number | null;
   /** At most this many daemons vote. */
   readonly votersMax: VotersMax | null;
-  /** Absent to leave it as it is. Only from format 3 on. */
+  /** Absent to leave it as it is. */
   readonly userIsolation?: boolean;
-  /** Absent for no change. Format 5. */
+  /** Absent for no change. */
   readonly ownJobsOnly?: boolean;
-  /** Absent to leave it as it is; null for the defaults. Only from format 4 on. */
+  /** Absent to leave it as it is; null for the defaults. */
   readonly nodeTimeoutMs?: number | null;
 }
 
@@ -184,7 +183,7 @@ export interface RecoverMesh {
   readonly survivor: NodeId;
   /** The numbers of all other members. */
   readonly leftBehind: readonly number[];
-  /** Set if the state comes from a backup, see `restoreEpochAt`. Only from format 3 on. */
+  /** Set if the state comes from a backup, see `restoreEpochAt`. */
   readonly restoreEpoch?: number;
 }
 
@@ -205,9 +204,9 @@ export interface RegisterNode {
   readonly kind: "registerNode";
   readonly at: number;
   readonly facts: NodeFacts;
-  /** The number in the certificate of a node that a restored mesh does not know. Only from format 3 on. */
+  /** The number in the certificate of a node that a restored mesh does not know. */
   readonly readmitAs?: number;
-  /** For how long the node has had parts but no lease; absent for 0. It counts from format 4 on. */
+  /** For how long the node has had parts but no lease; absent for 0. */
   readonly absentMs?: number;
 }
 
@@ -231,7 +230,7 @@ export interface ExpireNode {
 }
 
 /**
- * Leaders have waited this long for a lost node. Paused parts whose wait is over are given up. Only from format 4 on.
+ * Leaders have waited this long for a lost node. Paused parts whose wait is over are given up.
  */
 export interface NoteWait {
   readonly kind: "noteWait";
@@ -277,9 +276,9 @@ export interface SubmitJob {
   readonly spec: JobSpec;
   /** Absent for a single job. */
   readonly array?: ArrayShape;
-  /** The job's name in Batch AI's API, refused if it is taken; absent for other jobs. Only from format 2 on. */
+  /** The job's name in Batch AI's API, refused if it is taken; absent for other jobs. */
   readonly resource?: PutOfResource;
-  /** More dependencies, on the jobs with these request ids. Only from format 3 on. */
+  /** More dependencies, on the jobs with these request ids. */
   readonly links?: readonly Link<string>[];
   readonly submittedBy: string;
 }
@@ -310,7 +309,7 @@ export interface SetPool extends Pick<PoolSettings, "healthChecks" | "volumes" |
   readonly setupTask: Omit<SetupTask, "version"> | null;
   /** Absent if it stays as it is. */
   readonly order?: QueueOrder;
-  /** The command is stale unless the pool's settings still have this version; 0 stands for none. Format 9. */
+  /** The command is stale unless the pool's settings still have this version; 0 stands for none. */
   readonly replaces?: number;
 }
 
@@ -334,10 +333,10 @@ export interface CancelJob {
   readonly job: JobId;
   readonly by: string;
   /**
-   * The job gets no grace period, and loses the rest of one that has begun. Only from format 2 on.
+   * The job gets no grace period, and loses the rest of one that has begun.
    */
   readonly now?: true;
-  /** Spares a job, or the tasks of an array, that are not queued. Format 9. */
+  /** Spares a job, or the tasks of an array, that are not queued. */
   readonly onlyQueued?: true;
 }
 
@@ -347,7 +346,7 @@ export interface CancelLate {
   readonly at: number;
 }
 
-/** A job that prefers spot machines goes to dedicated ones. If it runs, it is queued again for that. Only from format 2 on. */
+/** A job that prefers spot machines goes to dedicated ones. If it runs, it is queued again for that. */
 export interface LeaveSpot {
   readonly kind: "leaveSpot";
   readonly at: number;
@@ -399,7 +398,7 @@ export interface Preempt {
   readonly room: readonly ReservedPart[];
   /** When the reservation is expected to be free (Unix ms), if the job waits until others end by themselves; else null. */
   readonly freeAt: number | null;
-  /** As in `Attempt`, once the job starts there. Format 8. */
+  /** As in `Attempt`, once the job starts there. */
   readonly backfills?: readonly JobAttempt[];
 }
 
@@ -424,7 +423,7 @@ export interface EndOverdue {
   readonly at: number;
   readonly job: JobId;
   readonly attempt: number;
-  /** The gang gets a grace period; before a deadline, not after it. Always set from format 2 on, and never before. */
+  /** The gang gets a grace period; before a deadline, not after it. */
   readonly withNotice?: true;
 }
 
@@ -436,9 +435,9 @@ export interface NoteCheckpoint {
   readonly step?: CheckpointRecord;
   /** Instead of a save. */
   readonly change?: CheckpointChange;
-  /** Format 6. Instead of a save. */
+  /** Instead of a save. */
   readonly folderWarning?: FolderWarning;
-  /** Format 8. Instead of a save. */
+  /** Instead of a save. */
   readonly warning?: JobWarning;
 }
 
@@ -450,9 +449,9 @@ export interface ReportPart {
   readonly fence: Fence;
   readonly node: NodeId;
   readonly report: PartReport;
-  /** With the report `stopped`: the leader's samples of the part. It counts from format 3 on. */
+  /** With the report `stopped`: the leader's samples of the part. */
   readonly gpuTime?: GpuTime;
-  /** From format 3 on: the entry is also a `StartGang`, which follows the report. The report stands if that is refused. */
+  /** The entry is also a `StartGang`, which follows the report. The report stands if that is refused. */
   readonly thenStart?: true;
 }
 

@@ -60,6 +60,7 @@ export async function storeOfMesh(
     meshId: MESH_ID,
     authority: { certificatePem, privateKeyPem },
     founder: nodeId("one"),
+    format: FORMAT,
   });
   const secretHash = hashSecret(SECRET);
   await propose(store, { kind: "addJoinToken", at: NOW, id: "t1", secretHash, expiresAt: NOW + 1_000 });

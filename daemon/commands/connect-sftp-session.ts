@@ -37,7 +37,7 @@ export async function connectSession(
     const { code, details } = await new Promise<StatusObject>((resolve) => call.once("status", resolve));
     channel.close();
     if (code === status.OK || session.hasEnded) return `${node}: the sftp-server of this mount has ended`;
-    if (code === status.FAILED_PRECONDITION || code === status.UNIMPLEMENTED) return `${node}: ${details}`;
+    if (code === status.FAILED_PRECONDITION) return `${node}: ${details}`;
     if (call.readableDidRead && session.isResumable) giveUpAt = performance.now() + RESUME_MS_MAX;
     if (performance.now() > giveUpAt) return `${node} does not answer: ${details}`;
   }

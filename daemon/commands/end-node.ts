@@ -12,7 +12,7 @@ import { SetupError, type DataFolder } from "../setup/data-folder.ts";
 import { processesOf } from "../node/processes-of.ts";
 import { PartFolder } from "../executor/part-folder.ts";
 
-/** Without control groups, the shims end the jobs. Those of earlier versions wait for the end of the lease. */
+/** Without control groups, the shims end the jobs. */
 const END_MS_MAX = 30_000;
 const LOOK_INTERVAL_MS = 50;
 

@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it, vi } from "vitest";
+import { FORMAT } from "../../model/format.ts";
 import type { AddJoinToken, InitialiseMesh } from "../../model/command.ts";
 import { nodeId } from "../../model/ids.ts";
 import { MemoryStore } from "../state-store/testing/memory-store.ts";
@@ -11,6 +12,7 @@ const initialise: InitialiseMesh = {
   meshId: "mesh",
   authority: { certificatePem: "certificate", privateKeyPem: "key" },
   founder: nodeId("n1"),
+  format: FORMAT,
 };
 const token: AddJoinToken = {
   kind: "addJoinToken",

@@ -1,4 +1,5 @@
 import * as grpc from "@grpc/grpc-js";
+import { FORMAT } from "../../model/format.ts";
 import { HANG_MS } from "../../runtime/testing/hang.ts";
 import type { Command } from "../../model/command.ts";
 import { activeAttempt } from "../../model/job/job.ts";
@@ -31,6 +32,7 @@ export async function storeOfMesh(...names: readonly string[]): Promise<MemorySt
     meshId: "mesh",
     authority,
     founder: nodeId(firstNode),
+    format: FORMAT,
   });
   await propose(store, { kind: "addJoinToken", at: NOW, ...token, expiresAt: Number.MAX_SAFE_INTEGER });
   for (const name of others) {

@@ -73,7 +73,7 @@ export class IdleWatch {
     const measuredSince = new Map<string, number>();
     const commands: NoteIdle[] = [];
     for (const job of view.activeJobs()) {
-      if (!canBeIdle(view, job.state)) continue;
+      if (!canBeIdle(job.state)) continue;
       const { kind, attempt } = job.state;
       const limitMs = (poolRules(view.mesh, job.spec.pool).limits.idleSeconds ?? Infinity) * 1_000;
       const reportedMs = limitMs === Infinity ? null : this.#reportedIdleMs(attempt);

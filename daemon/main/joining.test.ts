@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as grpc from "@grpc/grpc-js";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { FORMAT } from "../../model/format.ts";
 import type { Command } from "../../model/command.ts";
 import { nodeId, poolId } from "../../model/ids.ts";
 import { loadMesh } from "../../proto/load.ts";
@@ -58,6 +59,7 @@ beforeEach(async () => {
     meshId,
     authority: meshBootstrap.authority,
     founder: first,
+    format: FORMAT,
   });
   await propose({ kind: "addJoinToken", at: now(), ...meshBootstrap.token });
 

@@ -52,7 +52,7 @@ function inFormat(format: number, log: readonly Command[]): readonly Command[] {
     if (command.kind === "registerNode") return { ...command, facts: { ...command.facts, format } };
     if (command.kind !== "initialiseMesh") return command;
     const { format: _, ...older } = command;
-    return older;
+    return older as Command;
   });
 }
 

@@ -79,7 +79,14 @@ it("refuses a record under a wrong key", () => {
 describe("data that only a newer daemon understands", () => {
   const [at, firstNode] = [1, nodeId("n1")];
   const authority = { certificatePem: "", privateKeyPem: "" };
-  const mesh = { kind: "initialiseMesh", at, meshId: "mesh", authority, founder: firstNode } as const;
+  const mesh = {
+    kind: "initialiseMesh",
+    at,
+    meshId: "mesh",
+    authority,
+    founder: firstNode,
+    format: FORMAT,
+  } as const;
   const ofFormat = (format: number): Command => ({
     kind: "registerNode",
     at,

@@ -22,7 +22,6 @@ export interface NoteIdle {
 
 /** Whether the idle limit applies to a job in this state. */
 export function canBeIdle(
-  _view: unknown,
   state: JobState,
 ): state is Extract<JobState, { readonly kind: "starting" | "running" }> {
   return state.kind === "running" || state.kind === "starting";

@@ -4,7 +4,7 @@ import { totalPausedMs } from "./time-limits.ts";
 /** Shorter times are left out, so that the record of a plain attempt does not grow. */
 const IDLE_MS_MIN = 500;
 
-export function isWorthReporting(_attempt: unknown, idleMs: number): boolean {
+export function isWorthReporting(idleMs: number): boolean {
   return idleMs >= IDLE_MS_MIN;
 }
 

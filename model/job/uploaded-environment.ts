@@ -2,7 +2,7 @@ import type { NodeFacts } from "../node/node.ts";
 import type { JobSpec } from "./job.ts";
 
 /** The facts of a node on which an uploaded environment depends. */
-export type Platform = Pick<NodeFacts, "architecture" | "canMount" | "format">;
+export type Platform = Pick<NodeFacts, "architecture" | "canMount">;
 
 /** Why a node cannot run the job in its uploaded environment, as words that follow the node's name; null if it can. */
 export function whyNotInEnvironment(

@@ -1,3 +1,4 @@
+import { FORMAT } from "../../model/format.ts";
 import { cycle, nextDue, type CycleOptions } from "../cycle.ts";
 import type { Command, Preempt } from "../../model/command.ts";
 import { defined } from "../../model/defined.ts";
@@ -168,7 +169,14 @@ class Simulation {
     const at = this.#now;
     const authority = { certificatePem: "", privateKeyPem: "" };
     const firstNode = first?.id ?? nodeId("none");
-    this.#apply({ kind: "initialiseMesh", at, meshId: "simulated", authority, founder: firstNode });
+    this.#apply({
+      kind: "initialiseMesh",
+      at,
+      meshId: "simulated",
+      authority,
+      founder: firstNode,
+      format: FORMAT,
+    });
     this.#apply({ kind: "addJoinToken", at, id: "t", secretHash: "", expiresAt: Number.MAX_SAFE_INTEGER });
     for (const facts of nodes) {
       const asked = { requestId: `admit-${facts.id}`, node: facts.id, tokenId: "t", secretHash: "" };

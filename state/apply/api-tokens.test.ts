@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { FORMAT } from "../../model/format.ts";
 import { apply } from "../apply.ts";
 import { createState } from "../state.ts";
 import type { Command } from "../../model/command.ts";
@@ -11,7 +12,7 @@ it("a token ends when it is revoked, or with the access of the user who made it"
   let index = 0;
   const run = (command: Command) => apply(state, command, (index += 1));
   const names = (): readonly string[] => state.mesh?.apiTokens?.map(({ name }) => name) ?? [];
-  run({ kind: "initialiseMesh", at: 0, meshId: "m", authority, founder: nodeId("n1") });
+  run({ kind: "initialiseMesh", at: 0, meshId: "m", authority, founder: nodeId("n1"), format: FORMAT });
   const create = (name: string, by: string, at = 1) => {
     const token = { id: name, name, secretHash: name, role: "owner", expiresAt: 100, by } as const;
     return run({ kind: "createApiToken", at, requestId: `create-${name}-${at}`, token });

@@ -8,7 +8,7 @@ import type { State } from "../state.ts";
 /** A cancel gives the grace period and a last checkpoint, and no script can requeue itself against it. */
 export function noteIdle(state: State, { at, job: id, attempt, warning }: NoteIdle): ApplyResult {
   const job = state.liveJob(id);
-  if (job === undefined || !canBeIdle(state, job.state) || job.state.attempt.number !== attempt)
+  if (job === undefined || !canBeIdle(job.state) || job.state.attempt.number !== attempt)
     return stale(`attempt ${attempt} of job ${id} does not run`);
   const { idle: _, ...unwarned } = job;
   if (warning === null || job.state.attempt.absences?.pausedAt !== undefined) {

@@ -116,7 +116,7 @@ export function cancelJob(state: State, command: CancelJob): ApplyResult {
 }
 
 /** Null unless the job has nodes. */
-export function whyNotQueued(view: StateView, id: JobId): string | null {
+function whyNotQueued(view: StateView, id: JobId): string | null {
   const kind = view.liveJob(id)?.state.kind ?? "queued";
   return kind === "queued"
     ? null

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { FORMAT } from "../../model/format.ts";
 import type { AdmitNode, InitialiseMesh } from "../../model/command.ts";
 import { nodeId } from "../../model/ids.ts";
 import type { JoinTerms } from "../../model/tokens/join-token.ts";
@@ -11,6 +12,7 @@ const initialise: InitialiseMesh = {
   meshId: "mesh-a",
   authority: { certificatePem: "certificate", privateKeyPem: "key" },
   founder: nodeId("dev1"),
+  format: FORMAT,
 };
 const admit: AdmitNode = {
   kind: "admitNode",

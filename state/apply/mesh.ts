@@ -1,5 +1,4 @@
 import type { AddJoinToken, AdmitNode, ApplyResult, InitialiseMesh } from "../../model/command.ts";
-import { supports } from "../../model/format.ts";
 import { session } from "../../model/ids.ts";
 import { machineNumber } from "../../model/pool/machine.ts";
 import { contains, lastOf } from "../../model/index-set.ts";
@@ -23,7 +22,8 @@ export function initialiseMesh(state: State, command: InitialiseMesh): ApplyResu
     id,
     authority,
     founder: command.founder,
-    ...(command.format !== undefined && { format: command.format, userIsolation: true }),
+    format: command.format,
+    userIsolation: true,
     recoveryEpoch: 0,
     recoveredAt: null,
     jobFloor: 0,
@@ -93,7 +93,7 @@ export function admitNode(state: State, command: AdmitNode): ApplyResult {
     );
   const usedUp = whyUsedUp(token);
   if (usedUp !== null) return forbidden(usedUp);
-  if (supports(state, "joinTerms")) state.putToken({ ...token, used: (token.used ?? 0) + 1 });
+  state.putToken({ ...token, used: (token.used ?? 0) + 1 });
   return admit(state, command);
 }
 
@@ -108,7 +108,7 @@ export function readmitNode(state: State, { id, pool, spot }: NodeFacts, number:
   if (state.nodeByNumber(number) !== null || contains(mesh.removed?.numbers ?? [], number)) return;
   const drain = { since: at, by: "gpumesh", reason: "its pool bought it after the backup", deadline: null };
   const isBought = machineNumber(mesh.id, id) !== null;
-  const rejoinsPool = isBought && cloud.plans.has(pool) && supports(state, "artifacts");
+  const rejoinsPool = isBought && cloud.plans.has(pool);
   if (rejoinsPool)
     cloud.put({
       kind: "machine",
@@ -120,7 +120,7 @@ export function readmitNode(state: State, { id, pool, spot }: NodeFacts, number:
     {
       number,
       ...(isBought && !rejoinsPool && { vote: "barred", drain }),
-      ...(supports(state, "checkpointReports") && { owesReport: true }),
+      owesReport: true,
     },
   );
 }

@@ -5,11 +5,9 @@ import { DISK_FILLED_BY } from "../../model/job/part-report.ts";
 import { isPurged, nextPurge } from "../apply/purge.ts";
 import { missingSource } from "../source-jobs.ts";
 import { TestCluster, testExit, testSpec } from "../testing/cluster.fixture.ts";
-import { catalogue, holdersOf } from "./catalogue.ts";
 import { decideDeletion } from "./gate.ts";
 import { CatalogueLookup } from "./lookup.ts";
 import { keepsContent } from "./plan.fixture.ts";
-import { recordAllHolders } from "./record-holders.ts";
 
 const DAY_MS = 86_400_000;
 const content = (digit: string, ...nodes: string[]) => ({ id: digit.repeat(64), bytes: 1, nodes });
@@ -41,28 +39,6 @@ function save(cluster: TestCluster, job: JobId, digit: string, ...nodes: string[
 
 const kept = ({ state, now }: TestCluster, node: string, digits: string): string =>
   digits.replaceAll(/./g, (digit) => (keepsContent(state, node, digit.repeat(64), now) ? digit : ""));
-
-it("records all holders of equal contents, so that they outlast the owner that named them", () => {
-  const cluster = meshOf("a", "b", "c", "d", "e");
-  const put = (name: string, ...nodes: string[]) =>
-    cluster.must({
-      kind: "setDataSet",
-      at: cluster.now,
-      requestId: `${cluster.now}`,
-      name,
-      by: "ann",
-      content: nodes.length === 0 ? null : { ...content("e", ...nodes), files: 1 },
-    });
-  put("x", "a", "b");
-  put("y", "c", "d");
-  cluster.state.files.putCopies({ id: content("e").id, added: [nodeId("e")], lacking: [nodeId("b")] });
-  recordAllHolders(cluster.state, cluster.now);
-  put("y");
-  expect(
-    [...catalogue(cluster.state, cluster.now).values()].map((one) => holdersOf(cluster.state, one)),
-  ).toEqual([["a", "c", "d", "e"]]);
-  expect(kept(cluster, "d", "e")).toBe("e");
-});
 
 it("keeps the last checkpoint and the code of a cancelled job until it is removed", () => {
   const cluster = meshOf("a", "b");

@@ -7,7 +7,7 @@ import { namedDigests } from "../files/file-records.ts";
 import { APPLIED } from "../refusal.ts";
 import type { State } from "../state.ts";
 import { releaseIfReported } from "./awaited-reports.ts";
-import { catalogue, COPIES, holdersOf } from "./catalogue.ts";
+import { COPIES } from "./catalogue.ts";
 import { CatalogueLookup } from "./lookup.ts";
 import { canHold } from "./placement.ts";
 import { withoutNamedData } from "../../model/data/project-data.ts";
@@ -67,29 +67,6 @@ export function prepareHolders(state: State, command: Command): () => void {
     for (const id of state.files.recordedOn(command.node))
       if (isDigest(id) || parseLogsKey(id) !== null) dropHolder(state, id, command.node);
   };
-}
-
-/**
- * For a state whose records of digests have only the changes to their first holders: each needed digest gets a record
- * with the holders that any of its owners names.
- */
-export function recordAllHolders(state: State, at: number): void {
-  const { copies, owners } = state.files;
-  const changes = new Map(copies.entries().filter(([id]) => isDigest(id)));
-  // A record would hide the holders that the owners name.
-  for (const id of changes.keys()) state.files.removeCopies(id);
-  const lookup = new CatalogueLookup(state, at);
-  const ids = new Set([...catalogue(state, at).keys(), ...changes.keys(), ...owners.keys()].filter(isDigest));
-  for (const artifact of [...ids].flatMap((id) => lookup.find(id) ?? [])) {
-    const { id, named } = artifact;
-    const { added = [], lacking = [] } = changes.get(id) ?? {};
-    const all = holdersOf(state, { ...artifact, named: [...named, ...added] });
-    state.files.putCopies({
-      id,
-      added: all.filter((node) => !lacking.includes(node)).toSorted(),
-      lacking: [],
-    });
-  }
 }
 
 /** The uploads and checkpoints that the command brings. A job only refers to named data sets. */

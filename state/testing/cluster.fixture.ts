@@ -365,5 +365,5 @@ export function testExit(code: number, endedBy: ReportedExit["endedBy"] = "itsel
 
 function initialise(firstNode: NodeId, at: number): Command {
   const authority = { certificatePem: "certificate", privateKeyPem: "key" };
-  return { kind: "initialiseMesh", at, meshId: "mesh", authority, founder: firstNode };
+  return { kind: "initialiseMesh", at, meshId: "mesh", authority, founder: firstNode, format: FORMAT };
 }

@@ -1,3 +1,4 @@
+import { FORMAT } from "../../model/format.ts";
 import { presentMesh } from "../../daemon/api/nodes/present-mesh.ts";
 import { cycle, nextDue } from "../../scheduler/cycle.ts";
 import { changesThatStart } from "../../scheduler/explain/changes.ts";
@@ -134,7 +135,14 @@ class Cluster {
     const authority = { certificatePem: "certificate", privateKeyPem: "key" };
     const token = { id: "token", secretHash: "hash" };
     const firstNode = nodeId(names[0] ?? "");
-    this.#apply({ kind: "initialiseMesh", at: NOW, meshId: "mesh", authority, founder: firstNode });
+    this.#apply({
+      kind: "initialiseMesh",
+      at: NOW,
+      meshId: "mesh",
+      authority,
+      founder: firstNode,
+      format: FORMAT,
+    });
     this.#apply({ kind: "addJoinToken", at: NOW, ...token, expiresAt: Number.MAX_SAFE_INTEGER });
     names.forEach((name, i) => {
       const { id: tokenId, secretHash } = token;

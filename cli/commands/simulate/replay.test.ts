@@ -2,6 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import type { Command } from "../../../model/command.ts";
+import { FORMAT } from "../../../model/format.ts";
 import { nodeId } from "../../../model/ids.ts";
 import { linesOfRun } from "../../../scheduler/simulate/run/recorded-run.ts";
 import { TestBench, type Ran } from "../../cli.fixture.ts";
@@ -11,7 +13,10 @@ const authority = { certificatePem: "", privateKeyPem: "" };
 const firstNode = nodeId("dev1");
 const lines = [
   ...linesOfRun([
-    { index: 1, command: { kind: "initialiseMesh", at: 1, meshId: "m", authority, founder: firstNode } },
+    {
+      index: 1,
+      command: { kind: "initialiseMesh", at: 1, meshId: "m", authority, founder: firstNode, format: FORMAT },
+    },
     { index: 3, command: { kind: "cancelLate", at: 2 } },
   ]),
 ];
@@ -48,6 +53,13 @@ describe("gpumesh simulate replay", () => {
     ]);
     const { stdout } = await replay(lines.join(""), "--output", "json");
     expect(JSON.parse(stdout)).toMatchObject({ entries: 2, changed: [], others: [{ index: 3, now: null }] });
+  });
+
+  it("names the version that replays the run of an older mesh", async () => {
+    const command = { kind: "registerNode", at: 1, facts: { version: "0.7.0", format: 8 } } as Command;
+    const { exitCode, stderr } = await replay([...linesOfRun([{ index: 2, command }])].join(""));
+    expect(exitCode).toBe(2);
+    expect(stderr).toContain("replay it with gpumesh 0.8.0");
   });
 
   it("says where a file is no recorded run", async () => {

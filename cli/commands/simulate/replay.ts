@@ -1,4 +1,5 @@
 import type { Command as Verb } from "commander";
+import { isTooOldToRoll } from "../../../migration/rolling.ts";
 import type { Command } from "../../../model/command.ts";
 import { note, present, type Bind } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
@@ -21,6 +22,12 @@ export function addReplayVerb(group: Verb, bind: Bind): void {
     const run = await readInput(file, readRun);
     if (run.length === 0)
       throw new CliError(`${file} is empty: write it with gpumesh mesh record`, EXIT.usage);
+    const first = run.map(({ command }) => command).find((command) => command.kind === "registerNode");
+    if (first !== undefined && isTooOldToRoll(first.facts))
+      throw new CliError(
+        `${file} is the run of a mesh that began with gpumesh ${visible(first.facts.version)}, whose rules this version lacks: replay it with gpumesh 0.8.0`,
+        EXIT.usage,
+      );
     const changed = run.flatMap(({ index, command, isIntact }) =>
       isIntact ? [] : [{ index, kind: command.kind }],
     );

@@ -509,7 +509,7 @@ export class PartRunner implements GpuHolder {
     return {
       ...ended,
       exits: fault === null ? exits : [...exits, notSaved(fault)],
-      ...(isWorthReporting(this.#entry.attempt, copyMs) && { copyMs }),
+      ...(isWorthReporting(copyMs) && { copyMs }),
     };
   }
 

@@ -169,9 +169,7 @@ export class Preparation {
     if (paths.short !== undefined) restoreShortPath(dirname(paths.short.jobsDir), dirname(jobsDir));
     const readiness = await beginAll(this.#steps, entry, signal);
     const { ms: fetchMs } = this.#fetchTime;
-    return readiness.kind === "prepared" && isWorthReporting(entry.attempt, fetchMs)
-      ? { ...readiness, fetchMs }
-      : readiness;
+    return readiness.kind === "prepared" && isWorthReporting(fetchMs) ? { ...readiness, fetchMs } : readiness;
   }
 
   /** Looks after the volumes that an earlier daemon has mounted. */

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { FORMAT } from "../../../model/format.ts";
 import type { Command, InitialiseMesh } from "../../../model/command.ts";
 import { nodeId } from "../../../model/ids.ts";
 import { apply } from "../../../state/apply.ts";
@@ -33,6 +34,7 @@ const initialise: InitialiseMesh = {
   meshId: "mesh-1",
   authority: { certificatePem: "certificate", privateKeyPem: "key" },
   founder: nodeId("one"),
+  format: FORMAT,
 };
 
 /** The tests that every store must pass. */

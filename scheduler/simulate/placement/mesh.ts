@@ -25,7 +25,14 @@ export class SimulatedMesh {
     const [first] = nodes;
     const authority = { certificatePem: "", privateKeyPem: "" };
     const firstNode = nodeId(first?.name ?? "none");
-    this.#apply({ kind: "initialiseMesh", at: AT, meshId: "simulated", authority, founder: firstNode });
+    this.#apply({
+      kind: "initialiseMesh",
+      at: AT,
+      meshId: "simulated",
+      authority,
+      founder: firstNode,
+      format: FORMAT,
+    });
     this.#apply({
       kind: "addJoinToken",
       at: AT,

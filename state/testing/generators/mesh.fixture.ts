@@ -1,3 +1,4 @@
+import { FORMAT } from "../../../model/format.ts";
 import { DEFAULT_POOL } from "../../../model/ids.ts";
 import { USER_ROLES } from "../../../model/users/user.ts";
 import { NODES, pickFrom, someContent, USERS, type Generators } from "./draw.fixture.ts";
@@ -11,7 +12,7 @@ const RESOURCE = { key: "/workspace", id: "/workspace", uid: "1", body: "{}" };
 /** The settings, users and keys of the mesh. */
 export const MESH_GENERATORS = {
   initialiseMesh: {
-    make: () => ({ meshId: "other", authority, founder: pickFrom(NODES, 0) }),
+    make: () => ({ meshId: "other", authority, founder: pickFrom(NODES, 0), format: FORMAT }),
   },
   configureMesh: {
     make: ({ requestId, a, b, c }) => ({

@@ -1,4 +1,5 @@
 import "./simulated-node.ts";
+import { FORMAT } from "../../../model/format.ts";
 import type { Command } from "../../../model/command.ts";
 import { nodeId } from "../../../model/ids.ts";
 import type { TestMachine } from "../../../state/testing/cluster.fixture.ts";
@@ -200,7 +201,7 @@ function meshBootstrap(members: readonly Member[]): readonly Command[] {
   const [firstNode, ...others] = members.map(({ name }) => nodeId(name));
   if (firstNode === undefined) throw new Error("a mesh has at least one node");
   return [
-    { kind: "initialiseMesh", at: 0, meshId: "mesh", authority, founder: firstNode },
+    { kind: "initialiseMesh", at: 0, meshId: "mesh", authority, founder: firstNode, format: FORMAT },
     { kind: "addJoinToken", at: 0, ...token, expiresAt: Number.MAX_SAFE_INTEGER },
     ...others.map((node): Command => {
       const { id: tokenId, secretHash } = token;

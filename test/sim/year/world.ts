@@ -1,3 +1,4 @@
+import { FORMAT } from "../../../model/format.ts";
 import { MeshClock } from "../../../daemon/mesh/mesh-clock.ts";
 import { nodeId, type NodeId } from "../../../model/ids.ts";
 import { apply } from "../../../state/apply.ts";
@@ -42,6 +43,7 @@ export class World {
       meshId: "mesh",
       authority: { certificatePem: "", privateKeyPem: "" },
       founder: HEAD,
+      format: FORMAT,
     });
     this.propose({
       kind: "addJoinToken",

@@ -1,4 +1,3 @@
-import { FORMAT } from "../../../../model/format.ts";
 import { whyNotInEnvironment } from "../../../../model/job/uploaded-environment.ts";
 import { canMount } from "../../../executor/processes/own-mounts.ts";
 import type { PartContext } from "../part-context.ts";
@@ -19,7 +18,6 @@ export function bringEnvironment({ storage }: Pick<PartContext, "storage">): Pre
       const why = whyNotInEnvironment(spec, {
         architecture: process.arch,
         canMount: canMount(),
-        format: FORMAT,
       });
       if (why !== null) return readyUnless(`this node ${why}: use --setup instead of --upload-env`);
       const { owner, folders } = spec.uploadedEnvironment;

@@ -1,3 +1,4 @@
+import { FORMAT } from "../../../../model/format.ts";
 import { cycle, nextDue } from "../../../cycle.ts";
 import { machinesOf } from "../../traces/cluster.ts";
 import type { Command } from "../../../../model/command.ts";
@@ -52,7 +53,14 @@ export class SimulatedPool {
     if (firstNode === undefined) throw new Error("no first node");
     const authority = { certificatePem: "", privateKeyPem: "" };
     const at = this.now;
-    this.apply({ kind: "initialiseMesh", at, meshId: "simulated", authority, founder: firstNode.id });
+    this.apply({
+      kind: "initialiseMesh",
+      at,
+      meshId: "simulated",
+      authority,
+      founder: firstNode.id,
+      format: FORMAT,
+    });
     this.apply({ kind: "addJoinToken", at, id: "t", secretHash: "", expiresAt: Number.MAX_SAFE_INTEGER });
     this.apply({ kind: "registerNode", at, facts: firstNode });
     const range = { least: 0, most: options.most };
