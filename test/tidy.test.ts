@@ -7,6 +7,7 @@ import { writerComplaints } from "./tidy/file-writers.ts";
 import { generateAgain, readGenerated, staleComplaints } from "./tidy/generated.ts";
 import { importComplaints } from "./tidy/imports.ts";
 import { markComplaints } from "./tidy/marks.ts";
+import { oldFormatComplaints } from "./tidy/old-formats.ts";
 import { pinComplaints, registryComplaints, resolvedComplaints } from "./tidy/packages.ts";
 import { purityComplaints } from "./tidy/purity.ts";
 import { defaultExportComplaints, nameComplaints } from "./tidy/shape.ts";
@@ -51,6 +52,10 @@ describe("the project", () => {
   it("uses no retired word", () => {
     const allowed = publicNames(files);
     expectNone(files.flatMap((file) => wordComplaints(file, allowed)));
+  });
+
+  it("knows old formats only in the migration", () => {
+    expectNone(files.flatMap(oldFormatComplaints));
   });
 
   it("exports by name", () => {
