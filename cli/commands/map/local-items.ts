@@ -1,7 +1,6 @@
 import { createReadStream, opendirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { errorMessage } from "../../../runtime/errors.ts";
-import { textOfBytes } from "../../../runtime/text-of-bytes.ts";
 import { ITEMS_MAX } from "../../../model/job/items.ts";
 import { callerPath, type Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
@@ -27,6 +26,7 @@ export async function readLines(cli: Cli, path: string): Promise<readonly string
     throw refusal(`cannot be read: ${errorMessage(error)}`);
   }
   if (bytes > LIST_BYTES_MAX) throw refusal(`has more than ${LIST_BYTES_MAX / 1e6} MB: split it`);
+  const { textOfBytes } = await import("../../../runtime/text-of-bytes.ts");
   const read = textOfBytes(Buffer.concat(pieces));
   if (read.kind === "unreadable") throw refusal(read.reason);
   const lines: string[] = [];

@@ -1,7 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { buffer } from "node:stream/consumers";
 import { errorMessage } from "../../../runtime/errors.ts";
-import { textOfBytes } from "../../../runtime/text-of-bytes.ts";
 import { describeFault, TraceFault } from "../../../scheduler/simulate/traces/trace-fault.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 
@@ -11,6 +10,7 @@ export async function readInput<T>(file: string, parse: (text: string) => T): Pr
     const reason = errorMessage(error);
     throw new CliError(`cannot read ${file}: ${reason}`, EXIT.usage);
   });
+  const { textOfBytes } = await import("../../../runtime/text-of-bytes.ts");
   const read = textOfBytes(bytes);
   if (read.kind === "unreadable" && bytes.includes(0))
     throw new CliError(`${file} ${read.reason}: unpack it, or save the spreadsheet as CSV`, EXIT.usage);

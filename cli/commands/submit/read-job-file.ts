@@ -7,7 +7,6 @@ import { CliError, EXIT } from "../../exit-code.ts";
 import { JOB_FILE_BYTES_MAX } from "../../../jobfile/limits.ts";
 import { ACCOUNT_PLACEHOLDER } from "../../../jobfile/batch-ai/placeholders.ts";
 import { oddLetter } from "../../../jobfile/text/odd-character.ts";
-import { textOfBytes } from "../../../runtime/text-of-bytes.ts";
 import { splitLocalFolder, type FileWithFolder } from "./local-folder.ts";
 
 export interface FileOption {
@@ -96,6 +95,7 @@ export async function readText(stream: Readable, name: string): Promise<string> 
     if (bytes > READ_BYTES_MAX)
       throw new CliError(`${name} has more than ${JOB_FILE_BYTES_MAX} bytes, the limit`, EXIT.usage);
   }
+  const { textOfBytes } = await import("../../../runtime/text-of-bytes.ts");
   const read = textOfBytes(Buffer.concat(pieces));
   if (read.kind === "text") return read.text;
   throw new CliError(`${name} ${read.reason}`, EXIT.usage);
