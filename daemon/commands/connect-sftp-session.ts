@@ -32,8 +32,7 @@ export async function connectSession(
     const resume = session.isResumable;
     if (resume) watchConnecting(channel, CONNECT_MS_MAX, () => call.cancel());
     call.on("error", () => undefined).write({ open: { ...wanted, session: id, resume } });
-    if (wanted.raw) attachOnGrant(session, call, { node, address }, credentials);
-    else session.attach(call);
+    attachOnGrant(session, call, { node, address }, credentials);
     const { code, details } = await new Promise<StatusObject>((resolve) => call.once("status", resolve));
     channel.close();
     if (code === status.OK || session.hasEnded) return `${node}: the sftp-server of this mount has ended`;

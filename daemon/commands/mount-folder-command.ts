@@ -43,8 +43,6 @@ interface MountedFolder {
    * it. But it splits writes at pages, so lines that two nodes append to one file at once may be torn.
    */
   readonly pageCache: boolean;
-  /** As in `SharedFolder`. */
-  readonly raw: boolean;
 }
 
 /** `gpumeshd mount-folder`, which daemons run for the volumes of jobs. */
@@ -58,7 +56,6 @@ export function mountFolderCommand(): Command {
     .option("--user <name>", "whose rights it has on the other node", "")
     .option("--read-only", "only for reading", false)
     .option("--page-cache", "let programs map its files", false)
-    .option("--raw", "move its bytes past the other daemon", false)
     .action(async (options: MountedFolder) => {
       process.exit(await mountFolder(options));
     });
@@ -73,7 +70,6 @@ async function mountFolder({
   job,
   readOnly,
   pageCache,
-  raw,
 }: MountedFolder): Promise<number> {
   const colon = source.indexOf(":");
   const [node, path] = [source.slice(0, colon), source.slice(colon + 1)];
@@ -92,7 +88,7 @@ async function mountFolder({
   process.on("SIGTERM", () => sshfs.kill());
   optimize();
   collectRarely();
-  const cacheBytes = raw && pageCache ? Math.floor(process.availableMemory() * CACHE_SHARE) + 2 ** 20 : 0;
+  const cacheBytes = pageCache ? Math.floor(process.availableMemory() * CACHE_SHARE) + 2 ** 20 : 0;
   const decoder = cacheBytes === 0 ? null : new RepeatDecoder(cacheBytes);
   const tap = pageCache ? parseFileEvents(fitReadAhead((kiB) => setReadAhead(target, kiB))) : null;
   const session = new SftpSession(sshfs, (received) => {
@@ -101,7 +97,7 @@ async function mountFolder({
     return replies;
   });
   if (tap !== null) sshfs.stdout.on("data", tap.requests);
-  const wanted = { user, job, raw, cacheBytes, shared: path.startsWith("/") ? "" : path };
+  const wanted = { user, job, raw: true, cacheBytes, shared: path.startsWith("/") ? "" : path };
   const over = connectSession(session, new DataFolder(data), node, wanted)
     .catch(errorMessage)
     .then((cause) => {

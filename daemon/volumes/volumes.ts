@@ -168,7 +168,7 @@ export class Volumes implements VolumeMounts {
         cache: join(handle.dir, String(number)),
         file: join(privateFolder, wanted.part, String(number)),
         user,
-        otherNodes: [...otherNodes, "--job", String(Number.parseInt(wanted.part, 10)), "--raw"],
+        otherNodes: [...otherNodes, "--job", String(Number.parseInt(wanted.part, 10))],
         ...(wanted.user !== undefined && { userName: wanted.user }),
       };
       const begun = found?.commands.filter(({ name }) => name.startsWith(`volume-${number}-`)).length ?? 0;

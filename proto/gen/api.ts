@@ -270,8 +270,6 @@ import type { SetVoteRequest as _gpumesh_v1_SetVoteRequest, SetVoteRequest__Outp
 import type { SettledJobsReply as _gpumesh_v1_SettledJobsReply, SettledJobsReply__Output as _gpumesh_v1_SettledJobsReply__Output } from './gpumesh/v1/SettledJobsReply.ts';
 import type { SettledJobsRequest as _gpumesh_v1_SettledJobsRequest, SettledJobsRequest__Output as _gpumesh_v1_SettledJobsRequest__Output } from './gpumesh/v1/SettledJobsRequest.ts';
 import type { Share as _gpumesh_v1_Share, Share__Output as _gpumesh_v1_Share__Output } from './gpumesh/v1/Share.ts';
-import type { ShareStepReply as _gpumesh_v1_ShareStepReply, ShareStepReply__Output as _gpumesh_v1_ShareStepReply__Output } from './gpumesh/v1/ShareStepReply.ts';
-import type { ShareStepRequest as _gpumesh_v1_ShareStepRequest, ShareStepRequest__Output as _gpumesh_v1_ShareStepRequest__Output } from './gpumesh/v1/ShareStepRequest.ts';
 import type { SharedFolder as _gpumesh_v1_SharedFolder, SharedFolder__Output as _gpumesh_v1_SharedFolder__Output } from './gpumesh/v1/SharedFolder.ts';
 import type { SnapshotStatus as _gpumesh_v1_SnapshotStatus, SnapshotStatus__Output as _gpumesh_v1_SnapshotStatus__Output } from './gpumesh/v1/SnapshotStatus.ts';
 import type { StartTimes as _gpumesh_v1_StartTimes, StartTimes__Output as _gpumesh_v1_StartTimes__Output } from './gpumesh/v1/StartTimes.ts';
@@ -592,8 +590,6 @@ export interface ProtoGrpcType {
       SettledJobsReply: MessageTypeDefinition<_gpumesh_v1_SettledJobsReply, _gpumesh_v1_SettledJobsReply__Output>
       SettledJobsRequest: MessageTypeDefinition<_gpumesh_v1_SettledJobsRequest, _gpumesh_v1_SettledJobsRequest__Output>
       Share: MessageTypeDefinition<_gpumesh_v1_Share, _gpumesh_v1_Share__Output>
-      ShareStepReply: MessageTypeDefinition<_gpumesh_v1_ShareStepReply, _gpumesh_v1_ShareStepReply__Output>
-      ShareStepRequest: MessageTypeDefinition<_gpumesh_v1_ShareStepRequest, _gpumesh_v1_ShareStepRequest__Output>
       SharedFolder: MessageTypeDefinition<_gpumesh_v1_SharedFolder, _gpumesh_v1_SharedFolder__Output>
       SnapshotStatus: MessageTypeDefinition<_gpumesh_v1_SnapshotStatus, _gpumesh_v1_SnapshotStatus__Output>
       StartTimes: MessageTypeDefinition<_gpumesh_v1_StartTimes, _gpumesh_v1_StartTimes__Output>

@@ -223,8 +223,6 @@ import type { SetSecretReply as _gpumesh_v1_SetSecretReply, SetSecretReply__Outp
 import type { SetSecretRequest as _gpumesh_v1_SetSecretRequest, SetSecretRequest__Output as _gpumesh_v1_SetSecretRequest__Output } from './gpumesh/v1/SetSecretRequest.ts';
 import type { SettledJobsReply as _gpumesh_v1_SettledJobsReply, SettledJobsReply__Output as _gpumesh_v1_SettledJobsReply__Output } from './gpumesh/v1/SettledJobsReply.ts';
 import type { SettledJobsRequest as _gpumesh_v1_SettledJobsRequest, SettledJobsRequest__Output as _gpumesh_v1_SettledJobsRequest__Output } from './gpumesh/v1/SettledJobsRequest.ts';
-import type { ShareStepReply as _gpumesh_v1_ShareStepReply, ShareStepReply__Output as _gpumesh_v1_ShareStepReply__Output } from './gpumesh/v1/ShareStepReply.ts';
-import type { ShareStepRequest as _gpumesh_v1_ShareStepRequest, ShareStepRequest__Output as _gpumesh_v1_ShareStepRequest__Output } from './gpumesh/v1/ShareStepRequest.ts';
 import type { SharedFolder as _gpumesh_v1_SharedFolder, SharedFolder__Output as _gpumesh_v1_SharedFolder__Output } from './gpumesh/v1/SharedFolder.ts';
 import type { ShellExit as _gpumesh_v1_ShellExit, ShellExit__Output as _gpumesh_v1_ShellExit__Output } from './gpumesh/v1/ShellExit.ts';
 import type { ShellInput as _gpumesh_v1_ShellInput, ShellInput__Output as _gpumesh_v1_ShellInput__Output } from './gpumesh/v1/ShellInput.ts';
@@ -519,8 +517,6 @@ export interface ProtoGrpcType {
       SetSecretRequest: MessageTypeDefinition<_gpumesh_v1_SetSecretRequest, _gpumesh_v1_SetSecretRequest__Output>
       SettledJobsReply: MessageTypeDefinition<_gpumesh_v1_SettledJobsReply, _gpumesh_v1_SettledJobsReply__Output>
       SettledJobsRequest: MessageTypeDefinition<_gpumesh_v1_SettledJobsRequest, _gpumesh_v1_SettledJobsRequest__Output>
-      ShareStepReply: MessageTypeDefinition<_gpumesh_v1_ShareStepReply, _gpumesh_v1_ShareStepReply__Output>
-      ShareStepRequest: MessageTypeDefinition<_gpumesh_v1_ShareStepRequest, _gpumesh_v1_ShareStepRequest__Output>
       SharedFolder: MessageTypeDefinition<_gpumesh_v1_SharedFolder, _gpumesh_v1_SharedFolder__Output>
       ShellExit: MessageTypeDefinition<_gpumesh_v1_ShellExit, _gpumesh_v1_ShellExit__Output>
       ShellInput: MessageTypeDefinition<_gpumesh_v1_ShellInput, _gpumesh_v1_ShellInput__Output>

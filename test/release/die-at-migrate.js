@@ -4,7 +4,7 @@ import { existsSync, writeFileSync } from "node:fs";
 const mark = `${process.env.GPUMESH_TEST_DAEMON}.died`;
 const { parse } = JSON;
 JSON.parse = (text, reviver) => {
-  if (String(text).startsWith('{"kind":"migrate"') && !existsSync(mark)) {
+  if (typeof text === "string" && text.startsWith('{"kind":"migrate"') && !existsSync(mark)) {
     writeFileSync(mark, "");
     process.kill(process.pid, "SIGKILL");
   }

@@ -4,7 +4,6 @@ import { basename, dirname, join } from "node:path";
 import { status } from "@grpc/grpc-js";
 import type { FetchResultsRequest__Output } from "../../../proto/gen/gpumesh/v1/FetchResultsRequest.ts";
 import type { FilePiece } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
-import type { ResultsFolder__Output } from "../../../proto/gen/gpumesh/v1/ResultsFolder.ts";
 import { listNames } from "../../../runtime/list-names.ts";
 import { CoverageRecords, type Coverage } from "./coverage.ts";
 import { findFiles, type FoundFile } from "./find-files.ts";
@@ -173,7 +172,7 @@ export class KeptResults {
     }
   }
 
-  #placeOf({ name, ...part }: ResultsFolder__Output): string {
+  #placeOf({ name, ...part }: PartOfJob & { readonly name: string }): string {
     if (!FOLDER_NAME.test(name))
       throw new CallError(status.INVALID_ARGUMENT, `${JSON.stringify(name)} is not a job folder`);
     return join(this.#folderOf(part), name);

@@ -96,7 +96,7 @@ export function contentPeerCalls(
   runAs: string | undefined,
 ): Pick<
   PeerHandlers,
-  "ReadContent" | "KeepContent" | "HasContent" | "ShareStep" | "LookForFolder" | "AppendLogs" | "CopyLogs"
+  "ReadContent" | "KeepContent" | "HasContent" | "LookForFolder" | "AppendLogs" | "CopyLogs"
 > {
   return {
     ReadContent: (call) => {
@@ -128,7 +128,6 @@ export function contentPeerCalls(
       sizes: await logCopies.append(request.origin, request.ranges),
     })),
     CopyLogs: unary(({ request }) => logShipper.copy(request.origin, request.to).then(() => ({}))),
-    ShareStep: (_, callback) => callback({ code: status.UNIMPLEMENTED }),
     LookForFolder: (call, callback) => {
       const { path, runAs: named, confined } = call.request;
       const user = userOfJob({ ...(named !== "" && { runAs: named }), confined }, runAs);

@@ -133,7 +133,7 @@ export function holderCalls(options: HolderOptions) {
         yield { bytes: 0 };
       }),
     CopyResults: unary(async (call) => {
-      const { jobId: job, attempt, node, to, maxBytes, logsOnly, unchecked, skipsUnreadable } = call.request;
+      const { jobId: job, attempt, node, to, maxBytes, unchecked, skipsUnreadable } = call.request;
       const [id, until] = [resultsKey(job, attempt, node), performance.now() + CLEAN_UP_MS_MAX];
       if (node === self)
         for (; jobFiles.isOpen(job, attempt); await sleep(100))
@@ -142,7 +142,7 @@ export function holderCalls(options: HolderOptions) {
       await collector.collectSuperseded(id);
       const made = { ...(await held(call.request)), job, attempt, unchecked, onBytes: () => undefined };
       if (to === self) return {};
-      const folders = made.folders.filter(({ name }) => !logsOnly || name === "logs");
+      const { folders } = made;
       const bytes = await measureResults(made, maxBytes || Infinity);
       const freeBytesMin = maxBytes === 0 ? 0 : bytes + DISK_RESERVE_BYTES;
       const coverageJson = await results.coverage.forCopy(id, folders);

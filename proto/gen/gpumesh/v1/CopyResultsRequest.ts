@@ -17,7 +17,6 @@ export interface CopyResultsRequest {
    * Refuse with OUT_OF_RANGE if the files besides the logs are larger; 0 for no limit.
    */
   'maxBytes'?: (number | string | Long);
-  'logsOnly'?: (boolean);
   /**
    * Take damaged files as they are, and missing ones as empty. By its manifest, the copy has both as damaged.
    */
@@ -43,7 +42,6 @@ export interface CopyResultsRequest__Output {
    * Refuse with OUT_OF_RANGE if the files besides the logs are larger; 0 for no limit.
    */
   'maxBytes': (number);
-  'logsOnly': (boolean);
   /**
    * Take damaged files as they are, and missing ones as empty. By its manifest, the copy has both as damaged.
    */

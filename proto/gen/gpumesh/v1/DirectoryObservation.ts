@@ -11,10 +11,6 @@ export interface DirectoryObservation {
    */
   'version'?: (number | string);
   'quietMs'?: (number | string);
-  /**
-   * The entry that a save has changed last.
-   */
-  'busyPath'?: (string);
   'savedBytes'?: (number | string);
   /**
    * The time of the job's mark, by the node's clock; 0 for none.
@@ -79,10 +75,6 @@ export interface DirectoryObservation__Output {
    */
   'version': (number);
   'quietMs': (number);
-  /**
-   * The entry that a save has changed last.
-   */
-  'busyPath': (string);
   'savedBytes': (number);
   /**
    * The time of the job's mark, by the node's clock; 0 for none.

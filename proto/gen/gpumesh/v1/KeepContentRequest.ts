@@ -7,10 +7,6 @@
 export interface KeepContentRequest {
   'id'?: (string);
   'from'?: (string);
-  /**
-   * Instead: nobody needs it any more.
-   */
-  'isOver'?: (boolean);
 }
 
 /**
@@ -19,8 +15,4 @@ export interface KeepContentRequest {
 export interface KeepContentRequest__Output {
   'id': (string);
   'from': (string);
-  /**
-   * Instead: nobody needs it any more.
-   */
-  'isOver': (boolean);
 }

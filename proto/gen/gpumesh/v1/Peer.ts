@@ -77,8 +77,6 @@ import type { ReportHoldingsReply as _gpumesh_v1_ReportHoldingsReply, ReportHold
 import type { ReportHoldingsRequest as _gpumesh_v1_ReportHoldingsRequest, ReportHoldingsRequest__Output as _gpumesh_v1_ReportHoldingsRequest__Output } from '../../gpumesh/v1/ReportHoldingsRequest.ts';
 import type { ResetGpusReply as _gpumesh_v1_ResetGpusReply, ResetGpusReply__Output as _gpumesh_v1_ResetGpusReply__Output } from '../../gpumesh/v1/ResetGpusReply.ts';
 import type { ResetGpusRequest as _gpumesh_v1_ResetGpusRequest, ResetGpusRequest__Output as _gpumesh_v1_ResetGpusRequest__Output } from '../../gpumesh/v1/ResetGpusRequest.ts';
-import type { ShareStepReply as _gpumesh_v1_ShareStepReply, ShareStepReply__Output as _gpumesh_v1_ShareStepReply__Output } from '../../gpumesh/v1/ShareStepReply.ts';
-import type { ShareStepRequest as _gpumesh_v1_ShareStepRequest, ShareStepRequest__Output as _gpumesh_v1_ShareStepRequest__Output } from '../../gpumesh/v1/ShareStepRequest.ts';
 import type { ShellInput as _gpumesh_v1_ShellInput, ShellInput__Output as _gpumesh_v1_ShellInput__Output } from '../../gpumesh/v1/ShellInput.ts';
 import type { ShellOutput as _gpumesh_v1_ShellOutput, ShellOutput__Output as _gpumesh_v1_ShellOutput__Output } from '../../gpumesh/v1/ShellOutput.ts';
 import type { SnapshotStatus as _gpumesh_v1_SnapshotStatus, SnapshotStatus__Output as _gpumesh_v1_SnapshotStatus__Output } from '../../gpumesh/v1/SnapshotStatus.ts';
@@ -663,15 +661,6 @@ export interface PeerClient extends grpc.Client {
   shareFolder(metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientDuplexStream<_gpumesh_v1_FolderBytes, _gpumesh_v1_FolderBytes__Output>;
   shareFolder(options?: grpc.CallOptions): grpc.ClientDuplexStream<_gpumesh_v1_FolderBytes, _gpumesh_v1_FolderBytes__Output>;
   
-  ShareStep(argument: _gpumesh_v1_ShareStepRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ShareStepReply__Output>): grpc.ClientUnaryCall;
-  ShareStep(argument: _gpumesh_v1_ShareStepRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ShareStepReply__Output>): grpc.ClientUnaryCall;
-  ShareStep(argument: _gpumesh_v1_ShareStepRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ShareStepReply__Output>): grpc.ClientUnaryCall;
-  ShareStep(argument: _gpumesh_v1_ShareStepRequest, callback: grpc.requestCallback<_gpumesh_v1_ShareStepReply__Output>): grpc.ClientUnaryCall;
-  shareStep(argument: _gpumesh_v1_ShareStepRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ShareStepReply__Output>): grpc.ClientUnaryCall;
-  shareStep(argument: _gpumesh_v1_ShareStepRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ShareStepReply__Output>): grpc.ClientUnaryCall;
-  shareStep(argument: _gpumesh_v1_ShareStepRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ShareStepReply__Output>): grpc.ClientUnaryCall;
-  shareStep(argument: _gpumesh_v1_ShareStepRequest, callback: grpc.requestCallback<_gpumesh_v1_ShareStepReply__Output>): grpc.ClientUnaryCall;
-  
   /**
    * Runs a command on another node of the same attempt, for gpumesh-rsh.
    */
@@ -937,8 +926,6 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
    */
   ShareFolder: grpc.handleBidiStreamingCall<_gpumesh_v1_FolderBytes__Output, _gpumesh_v1_FolderBytes>;
   
-  ShareStep: grpc.handleUnaryCall<_gpumesh_v1_ShareStepRequest__Output, _gpumesh_v1_ShareStepReply>;
-  
   /**
    * Runs a command on another node of the same attempt, for gpumesh-rsh.
    */
@@ -1011,7 +998,6 @@ export interface PeerDefinition extends grpc.ServiceDefinition {
   ResetOwnGpus: MethodDefinition<_gpumesh_v1_ResetGpusRequest, _gpumesh_v1_ResetGpusReply, _gpumesh_v1_ResetGpusRequest__Output, _gpumesh_v1_ResetGpusReply__Output>
   Session: MethodDefinition<_gpumesh_v1_FromAgent, _gpumesh_v1_FromLeader, _gpumesh_v1_FromAgent__Output, _gpumesh_v1_FromLeader__Output>
   ShareFolder: MethodDefinition<_gpumesh_v1_FolderBytes, _gpumesh_v1_FolderBytes, _gpumesh_v1_FolderBytes__Output, _gpumesh_v1_FolderBytes__Output>
-  ShareStep: MethodDefinition<_gpumesh_v1_ShareStepRequest, _gpumesh_v1_ShareStepReply, _gpumesh_v1_ShareStepRequest__Output, _gpumesh_v1_ShareStepReply__Output>
   Shell: MethodDefinition<_gpumesh_v1_ShellInput, _gpumesh_v1_ShellOutput, _gpumesh_v1_ShellInput__Output, _gpumesh_v1_ShellOutput__Output>
   Testify: MethodDefinition<_gpumesh_v1_TestifyRequest, _gpumesh_v1_Testimony, _gpumesh_v1_TestifyRequest__Output, _gpumesh_v1_Testimony__Output>
   ThawAtMark: MethodDefinition<_gpumesh_v1_MarkRequest, _gpumesh_v1_ThawAtMarkReply, _gpumesh_v1_MarkRequest__Output, _gpumesh_v1_ThawAtMarkReply__Output>
