@@ -32,7 +32,7 @@ export type Ending = "stopped" | "killed";
 const names = ["n1", "n2", "n3"];
 const present = "present";
 const TASKS = 60;
-const RESULTS = "echo model >model && mkdir tmp logs && echo t >tmp/t && echo l >logs/l";
+const RESULTS = "echo model >model && mkdir -p tmp logs && echo t >tmp/t && echo l >logs/l";
 
 /** A mesh of the release stores all that it can store. All its daemons end, and start again with this version. */
 export function itMigratesFrom(released: Release, ending: Ending): void {
@@ -85,7 +85,10 @@ export function itMigratesFrom(released: Release, ending: Ending): void {
   });
 
   it.runIf(hasFiles)("gives the results that the release gave (0.1.0 stores no files)", async () => {
-    expect(await download(present)).toEqual(keptFiles);
+    const files = await download(present);
+    expect(files).toMatchObject(keptFiles);
+    // 0.2.0 left out what a job without code wrote to its working directory.
+    if (format > 2) expect(files).toEqual(keptFiles);
   });
 
   it("runs the job that was running, with no retry, and then the queued one with its secret", async () => {

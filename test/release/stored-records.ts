@@ -1,4 +1,4 @@
-import { expect } from "vitest";
+import { expect, vi } from "vitest";
 import type { Job, Mesh } from "../../cli/client/client.ts";
 
 /**
@@ -25,7 +25,7 @@ export async function storeRecords(user: Mesh): Promise<(reader: Mesh) => Promis
   };
   const created = await user.createSweep(JSON.stringify(sweep));
   if (created.kind === "faults") throw new Error(JSON.stringify(created.faults));
-  await user.waitForSweep(created.jobId);
+  await vi.waitUntil(async () => (await user.sweep(created.jobId)).trialsByState["succeeded"] === 2);
   const cancelled = await submit(user, { name: "cancelled", ...command("sleep 600") });
   await untilState(user, cancelled, "running");
   await user.cancel(cancelled);
