@@ -61,6 +61,6 @@ export function callErrorOf(error: unknown, shape: "unary" | "stream"): unknown 
 /**
  * When a daemon is killed, its streams are reset. grpc-js reports that as INTERNAL, like a daemon's own internal error.
  */
-function isTransportLoss(details: string): boolean {
+export function isTransportLoss(details: string): boolean {
   return /RST_STREAM|ECONNRESET|Connection dropped/.test(details);
 }

@@ -206,6 +206,29 @@ describe("a log", () => {
     });
   });
 
+  it("that is silent is followed through restarts of daemons, however far apart", async () => {
+    let tries = 0;
+    const reset = failure(
+      status.INTERNAL,
+      "Received RST_STREAM with code 0 (Call ended without gRPC status)",
+    );
+    const { address } = await start(
+      jobHandlers(
+        () => (tries > 4 ? ended() : running()),
+        (call) => {
+          if (tries++ < 4) call.emit("error", reset);
+          else sendAll(call, Buffer.from("late"));
+        },
+      ),
+    );
+    const pieces = await collect(await client([address], 300), {
+      follow: true,
+      attempt: 1,
+      stream: "stdout",
+    });
+    expect(contents(pieces)).toEqual({ "1/task-0/stdout": "late" });
+  });
+
   it("that does not exist yet is awaited while its attempt runs", async () => {
     let tries = 0;
     const { address } = await start(

@@ -1,7 +1,7 @@
 import type { Job__Output as Job } from "../../proto/gen/gpumesh/v1/Job.ts";
 import type { LogChunk__Output as LogChunk } from "../../proto/gen/gpumesh/v1/LogChunk.ts";
 import { ApiError } from "./api-error.ts";
-import { BrokenCall } from "./broken-call.ts";
+import { BrokenCall, isTransportLoss } from "./broken-call.ts";
 import type { LogPiece, LogStreamName } from "./log-piece.ts";
 import { retryDelayMs, pause } from "./pause.ts";
 import { tailStart } from "./tail-start.ts";
@@ -122,7 +122,7 @@ type Failing = Exclude<Trouble, { kind: "pending" }>;
 
 function troubleOf(error: unknown): Failing {
   if (error instanceof BrokenCall) {
-    const defect = error.code === "INTERNAL" ? error.toApiError() : null;
+    const defect = error.code === "INTERNAL" && !isTransportLoss(error.message) ? error.toApiError() : null;
     return { kind: "broken", reason: error.fault.error, defect };
   }
   if (error instanceof ApiError && error.code === "NOT_FOUND")

@@ -9,7 +9,8 @@ import type * as Client from "../../cli/client/client.ts";
 const [client = "", context = "", followed = "", finish = ""] = process.argv.slice(2);
 
 const { connectMesh } = (await import(client)) as typeof Client;
-const mesh = await connectMesh({ context });
+// The client of 0.8.0 gives up a silent log if two restarts of daemons are further apart than this.
+const mesh = await connectMesh({ context, retryForMs: 600_000 });
 const followedLog = textOf(Number(followed), true);
 const states: string[] = [];
 const followedJob = (async () => {
