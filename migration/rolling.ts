@@ -16,9 +16,14 @@ export function compareWithLastRelease(version: string): number {
 
 /**
  * The API of the last release does not show the format of its mesh. But below ROLLING_FORMAT, a dry run of this job has a
- * fault that `showsOldFormat`.
+ * fault that `showsOldFormat`. With the export of its pool's defaults, the dry run would write to that bucket.
  */
-export const FORMAT_PROBE_JOB = JSON.stringify({ name: "format-probe", command: "true", singleton: true });
+export const FORMAT_PROBE_JOB = JSON.stringify({
+  name: "format-probe",
+  command: "true",
+  singleton: true,
+  export: false,
+});
 
 export function showsOldFormat({ found }: { readonly found: string }): boolean {
   return found.includes("which the older gpumesh on some nodes does not support");
@@ -34,17 +39,23 @@ grep -lE '^\{"kind":"(assigned|started)"' -- *.json | while read -r entry; do
   echo "$entry $(grep -oE '"format":[0-9]+' "$entry" | tail -n 1)"
 done`;
 
-/** The jobs whose attempts are too old, in the output of LEDGER_SCRIPT. */
-export function listOldJobs(output: string): readonly number[] {
-  return [...output.matchAll(/^(\d+)\.\d+\.json ?(?:"format":(\d+))?$/gm)]
-    .filter(([, , format = "0"]) => isTooOldToRoll({ format: Number(format) }))
-    .map(([, job]) => Number(job));
+/** The attempts in the output of LEDGER_SCRIPT. */
+export function readLedger(output: string): readonly { readonly job: number; readonly isOld: boolean }[] {
+  return [...output.matchAll(/^(\d+)\.\d+\.json ?(?:"format":(\d+))?$/gm)].map(([, job, format = "0"]) => ({
+    job: Number(job),
+    isOld: isTooOldToRoll({ format: Number(format) }),
+  }));
 }
 
 export type RollingObstacle =
   | { readonly kind: "old nodes"; readonly nodes: readonly string[] }
   | { readonly kind: "old format" }
-  | { readonly kind: "old attempts"; readonly jobs: readonly number[] };
+  | { readonly kind: "old attempts"; readonly jobs: readonly number[] }
+  | {
+      readonly kind: "unknown attempts";
+      readonly nodes: readonly string[];
+      readonly jobs: readonly number[];
+    };
 
 /**
  * Tells an operator why the mesh cannot be upgraded while it runs, and what to do. The first new leader would migrate such a mesh
@@ -52,8 +63,9 @@ export type RollingObstacle =
  */
 export function describeObstacle(obstacle: RollingObstacle): string {
   return `this mesh cannot be upgraded while it runs, so nothing was changed: ${describeCause(obstacle)}
-  1. Take a backup: gpumesh mesh backup FILE
-  2. Let the running jobs end (gpumesh job list), or accept that they are requeued from their newest checkpoint.
+  1. Take a backup: gpumesh mesh backup FILE. If the installed version lacks that command, copy each voter's data folder after step 3.
+  2. Let the running jobs end (gpumesh node list). Otherwise they are killed, and requeued from their newest checkpoint, even if
+     they finish while the daemons are stopped. Those with --no-requeue fail.
   3. Stop the daemon on every machine: sudo gpumeshd service stop
   4. When all have stopped, run on every machine, in the new unpacked archive: sudo sh install.sh upgrade
   5. When all are upgraded, start the daemon on every machine: sudo gpumeshd service start`;
@@ -69,10 +81,19 @@ function describeCause(obstacle: RollingObstacle): string {
       return `its data format is older than that of ${release}.\n${instead}`;
     case "old attempts":
       return (
-        `${obstacle.jobs.length === 1 ? "job" : "jobs"} ${listSome(obstacle.jobs)} started before all nodes ran ${release}.\n` +
+        `${describeJobs(obstacle.jobs)} started before all nodes ran ${release}.\n` +
         "Try again when no such job runs, or upgrade the mesh with all daemons stopped:"
       );
+    case "unknown attempts":
+      return (
+        `${listSome(obstacle.nodes)} cannot say whether ${describeJobs(obstacle.jobs)} started before all nodes ran ${release}.\n` +
+        "Try again when these nodes answer, or when these jobs have left them (gpumesh node list). Or upgrade the mesh with all daemons stopped:"
+      );
   }
+}
+
+function describeJobs(jobs: readonly number[]): string {
+  return `${jobs.length === 1 ? "job" : "jobs"} ${listSome(jobs)}`;
 }
 
 function listSome(names: readonly (string | number)[]): string {

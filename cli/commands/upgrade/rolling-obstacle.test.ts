@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import type { CommandOptions, Mesh } from "../../client/client.ts";
 import { findRollingObstacle } from "./rolling-obstacle.ts";
 
-/** Job 4 has ended, and job 3 began when attempts had no format. */
+/** Job 4 has ended, and job 3 began when attempts had no format. Job 7 is in no ledger. */
 const LEDGER = '1.1.json "format":8\n2.3.json "format":9\n3.1.json \n4.1.json "format":8\n';
 
 /** Each node is given as `VERSION` or `VERSION STATE`, and runs the jobs. */
@@ -11,10 +11,10 @@ function meshWith(nodes: readonly string[], jobs: readonly number[], ledger = LE
     const [version, state = "busy"] = node.split(" ");
     return { name: `n${nth + 1}`, version, state, jobs };
   });
-  const execOnNode = (_: string, { onOutput }: CommandOptions) => ({
-    exit: onOutput("stdout", Buffer.from(ledger)).then(() => ({ code: 0, reason: "" })),
-    end() {},
-  });
+  const execOnNode = (name: string, { onOutput }: CommandOptions) => {
+    const code = Number(listed.find((node) => node.name === name)?.state === "unreadable");
+    return { exit: onOutput("stdout", Buffer.from(ledger)).then(() => ({ code, reason: "" })), end() {} };
+  };
   return { nodes: async () => listed, dryRun: async () => [[]], execOnNode } as unknown as Mesh;
 }
 
@@ -24,6 +24,10 @@ it.each([
   [["0.8.0", "0.9.0-dev"], [2], null],
   [["0.8.0", "0.9.0-dev"], [3, 2, 1], { kind: "old attempts", jobs: [1, 3] }],
   [["1.0.0", "0.9.0"], [1], null],
+  [["0.8.0", "0.8.0 lost"], [2], null],
+  [["0.8.0", "0.8.0 lost"], [2, 7], { kind: "unknown attempts", nodes: ["n2"], jobs: [7] }],
+  [["0.8.0", "0.8.0 unreadable"], [2, 7], { kind: "unknown attempts", nodes: ["n2"], jobs: [7] }],
+  [["0.8.0", "0.8.0"], [2, 7], null],
 ])("a mesh of %j with the jobs %j has the obstacle %j", async (nodes, jobs, obstacle) => {
   expect(await findRollingObstacle(meshWith(nodes, jobs))).toEqual(obstacle);
 });

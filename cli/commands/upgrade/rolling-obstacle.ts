@@ -2,11 +2,11 @@ import {
   compareWithLastRelease,
   FORMAT_PROBE_JOB,
   LEDGER_SCRIPT,
-  listOldJobs,
+  readLedger,
   showsOldFormat,
   type RollingObstacle,
 } from "../../../migration/rolling.ts";
-import type { Mesh } from "../../client/client.ts";
+import type { Mesh, Node } from "../../client/client.ts";
 import { onEachNode, outputOnNode } from "./machine.ts";
 
 /**
@@ -15,7 +15,8 @@ import { onEachNode, outputOnNode } from "./machine.ts";
  * @param isForOneNode once a rollout has begun, its nodes do not each ask all others again
  */
 export async function findRollingObstacle(mesh: Mesh, isForOneNode = false): Promise<RollingObstacle | null> {
-  const nodes = (await mesh.nodes()).filter(({ state }) => state !== "lost");
+  const all = await mesh.nodes();
+  const nodes = all.filter(({ state }) => state !== "lost");
   const old = nodes.filter(({ version }) => compareWithLastRelease(version) < 0);
   if (old.length > 0) return { kind: "old nodes", nodes: old.map(({ name }) => name) };
   if (!nodes.some(({ version }) => compareWithLastRelease(version) === 0)) return null;
@@ -26,10 +27,32 @@ export async function findRollingObstacle(mesh: Mesh, isForOneNode = false): Pro
   const faults = await mesh.dryRun({ submitJobs: { jobs: [probe] } });
   if (faults.flat().some(showsOldFormat)) return { kind: "old format" };
 
-  const busy = nodes.filter(({ jobs }) => jobs.length > 0).map(({ name }) => name);
-  // A node that does not answer is skipped by the rollout too.
-  const ledgers = await onEachNode(busy, (name) => outputOnNode(mesh, name, LEDGER_SCRIPT).catch(() => ""));
-  const running = new Set(nodes.flatMap(({ jobs }) => jobs));
-  const jobs = running.intersection(new Set([...ledgers.values()].flatMap((one) => listOldJobs(one))));
-  return jobs.size === 0 ? null : { kind: "old attempts", jobs: [...jobs].toSorted((a, b) => a - b) };
+  return findOldAttempts(
+    mesh,
+    all.filter(({ jobs }) => jobs.length > 0),
+  );
+}
+
+/** The leader counts the attempts of lost nodes too, so one that no ledger shows may be old. */
+async function findOldAttempts(mesh: Mesh, busy: readonly Node[]): Promise<RollingObstacle | null> {
+  const asked = busy.filter(({ state }) => state !== "lost").map(({ name }) => name);
+  const ledgers = await onEachNode(asked, (name) =>
+    outputOnNode(mesh, name, LEDGER_SCRIPT).then(readLedger, () => null),
+  );
+  const seen = [...ledgers.values()].flatMap((attempts) => attempts ?? []);
+  const old = listJobs(busy).filter((id) => seen.some(({ job, isOld }) => job === id && isOld));
+  if (old.length > 0) return { kind: "old attempts", jobs: old };
+
+  const isUnseen = (id: number): boolean => !seen.some(({ job }) => job === id);
+  const silent = busy.filter(({ name, jobs }) => !ledgers.get(name) && jobs.some(isUnseen));
+  if (silent.length === 0) return null;
+  return {
+    kind: "unknown attempts",
+    nodes: silent.map(({ name }) => name),
+    jobs: listJobs(silent).filter(isUnseen),
+  };
+}
+
+function listJobs(nodes: readonly Node[]): readonly number[] {
+  return [...new Set(nodes.flatMap(({ jobs }) => jobs))].toSorted((a, b) => a - b);
 }
