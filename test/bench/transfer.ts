@@ -14,14 +14,13 @@ import { filesOfFolder } from "../../cli/commands/submit/code/files-of-folder.ts
 import { table } from "../../cli/output/table.ts";
 import { TestMesh } from "../harness/test-mesh.ts";
 import { repositoryRoot } from "../machine.ts";
-import { installRelease } from "../release/release.ts";
+import { installRelease, LAST_RELEASE } from "../release/release.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";
 import { ticksOf, TICKS_PER_SECOND } from "./process-use.ts";
 import { measureOtherTools, measureTool } from "./transfer/other-tools.ts";
 import { ownCpuMs, plainStream } from "./transfer/plain-stream.ts";
 import { measureBusiestThread, measureSharedFolder, WRITERS } from "./transfer/shared-folder.ts";
 
-const RELEASE = "0.2.0-format-3";
 const VOTERS = 3;
 const LARGE_FILES = 4;
 const RSYNC_ROUNDS = 3;
@@ -125,8 +124,8 @@ async function compareSharedFolder(gb: number) {
 /** The two take turns, and the smallest cost of each counts. */
 async function compareWithRelease(gb: number, count: number): Promise<BenchResult> {
   using folder = fs.mkdtempDisposableSync(join(tmpdir(), "gm-release-"));
-  const release = join(folder.path, RELEASE);
-  installRelease(release, RELEASE);
+  const release = join(folder.path, LAST_RELEASE);
+  installRelease(release, LAST_RELEASE);
   const runs: (Awaited<ReturnType<typeof measure>>["result"] & { readonly isRelease: boolean })[] = [];
   for (const isRelease of [true, false, false, true])
     runs.push({ ...(await measure(isRelease ? release : repositoryRoot, gb, count)).result, isRelease });

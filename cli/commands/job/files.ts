@@ -23,7 +23,6 @@ interface FilesFlags {
   readonly attempt?: string;
   readonly node?: string;
   readonly checkpoint?: true;
-  /** Only exports use it. */
 }
 
 interface GetFlags extends FilesFlags {
