@@ -32,9 +32,10 @@ export function showsOldFormat({ found }: { readonly found: string }): boolean {
 /**
  * Nor does that API show the format of an attempt, but its nodes' ledgers do. This script prints a line such as
  * `12.1.json "format":8` for each attempt on a node. In an entry, the attempt follows the spec, which may have such a field too.
+ * The daemon that runs the script has opened its output, so that path shows the daemon's data folder.
  */
-export const LEDGER_SCRIPT = String.raw`data=$(sed -n 's/^ *"data": "\(.*\)",$/\1/p' /opt/gpumesh/node.json)
-cd "$data/ledger" || cd /var/lib/gpumesh/ledger || cd ~/.local/share/gpumesh/ledger || exit
+export const LEDGER_SCRIPT = String.raw`data=$(readlink /proc/$$/fd/1 | sed 's|/own-commands/output/.*||')
+cd "$data/ledger" || exit
 grep -lE '^\{"kind":"(assigned|started)"' -- *.json | while read -r entry; do
   echo "$entry $(grep -oE '"format":[0-9]+' "$entry" | tail -n 1)"
 done`;
@@ -64,8 +65,8 @@ export type RollingObstacle =
 export function describeObstacle(obstacle: RollingObstacle): string {
   return `this mesh cannot be upgraded while it runs, so nothing was changed: ${describeCause(obstacle)}
   1. Take a backup: gpumesh mesh backup FILE. If the installed version lacks that command, copy each voter's data folder after step 3.
-  2. Let the running jobs end (gpumesh node list). Otherwise they are killed, and requeued from their newest checkpoint, even if
-     they finish while the daemons are stopped. Those with --no-requeue fail.
+  2. Let the running jobs end (gpumesh node list). Otherwise they may be killed, and requeued from their newest checkpoint, even if
+     they finish while the daemons are stopped. Those with --no-requeue then fail.
   3. Stop the daemon on every machine: sudo gpumeshd service stop
   4. When all have stopped, run on every machine, in the new unpacked archive: sudo sh install.sh upgrade
   5. When all are upgraded, start the daemon on every machine: sudo gpumeshd service start`;
@@ -87,7 +88,8 @@ function describeCause(obstacle: RollingObstacle): string {
     case "unknown attempts":
       return (
         `${listSome(obstacle.nodes)} cannot say whether ${describeJobs(obstacle.jobs)} started before all nodes ran ${release}.\n` +
-        "Try again when these nodes answer, or when these jobs have left them (gpumesh node list). Or upgrade the mesh with all daemons stopped:"
+        "Try again when these nodes answer. For a machine that is off for good, run gpumesh node confirm-dead NODE.\n" +
+        "Or upgrade the mesh with all daemons stopped:"
       );
   }
 }

@@ -15,7 +15,8 @@ function meshWith(nodes: readonly string[], jobs: readonly number[], ledger = LE
     const code = Number(listed.find((node) => node.name === name)?.state === "unreadable");
     return { exit: onOutput("stdout", Buffer.from(ledger)).then(() => ({ code, reason: "" })), end() {} };
   };
-  return { nodes: async () => listed, dryRun: async () => [[]], execOnNode } as unknown as Mesh;
+  const status = async () => ({ leader: "n1" });
+  return { nodes: async () => listed, status, dryRun: async () => [[]], execOnNode } as unknown as Mesh;
 }
 
 it.each([
@@ -28,6 +29,7 @@ it.each([
   [["0.8.0", "0.8.0 lost"], [2, 7], { kind: "unknown attempts", nodes: ["n2"], jobs: [7] }],
   [["0.8.0", "0.8.0 unreadable"], [2, 7], { kind: "unknown attempts", nodes: ["n2"], jobs: [7] }],
   [["0.8.0", "0.8.0"], [2, 7], null],
+  [["0.9.0", "0.8.0", "0.9.0 lost"], [2, 7], null],
 ])("a mesh of %j with the jobs %j has the obstacle %j", async (nodes, jobs, obstacle) => {
   expect(await findRollingObstacle(meshWith(nodes, jobs))).toEqual(obstacle);
 });

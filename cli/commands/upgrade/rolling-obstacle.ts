@@ -20,7 +20,10 @@ export async function findRollingObstacle(mesh: Mesh, isForOneNode = false): Pro
   const old = nodes.filter(({ version }) => compareWithLastRelease(version) < 0);
   if (old.length > 0) return { kind: "old nodes", nodes: old.map(({ name }) => name) };
   if (!nodes.some(({ version }) => compareWithLastRelease(version) === 0)) return null;
-  if (isForOneNode && nodes.some(({ version }) => compareWithLastRelease(version) > 0)) return null;
+  const upgraded = nodes.filter(({ version }) => compareWithLastRelease(version) > 0);
+  // An upgraded leader would have migrated a mesh with an obstacle.
+  const { leader } = await mesh.status();
+  if (upgraded.some(({ name }) => isForOneNode || name === leader)) return null;
 
   // The format stays old for a while if the last old node was lost or removed.
   const probe = { requestId: crypto.randomUUID(), jobFile: FORMAT_PROBE_JOB };
