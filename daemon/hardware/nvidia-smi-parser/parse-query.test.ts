@@ -171,6 +171,14 @@ describe("parseNvidiaSmiQuery", () => {
     expect(volatileOf("N/A")).toBeNull();
   });
 
+  it("leaves out the remark that driver 610 appends to its versions", () => {
+    const document = sampleDocument([{}]).replaceAll(
+      /<\/(driver|cuda)_version>/g,
+      " [Deprecated; use another]$&",
+    );
+    expect(parseNvidiaSmiQuery(document)).toMatchObject({ driver: "570.148.08", cudaVersion: "12.8" });
+  });
+
   it("reads power and throttling under the names of older drivers", () => {
     const gpu = onlyGpu({
       elements: {

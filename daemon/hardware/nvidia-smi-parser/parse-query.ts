@@ -19,7 +19,7 @@ export function parseNvidiaSmiQuery(text: string): NvidiaSmiReport {
   }
   const plain = plainText(text);
   const document = readXmlDocument(plain) ?? readTextDocument(plain);
-  const driver = driverOf(document?.head ?? null);
+  const driver = readVersion(document?.head ?? null, "driver_version", "kmd_version");
   if (document === null || (driver === null && document.gpus.length === 0)) {
     return unreadable(`it describes no GPU; it begins with ${JSON.stringify(plain.trim().slice(0, 120))}`);
   }
@@ -38,15 +38,15 @@ export function parseNvidiaSmiQuery(text: string): NvidiaSmiReport {
   ];
   return {
     driver,
-    cudaVersion: wordOf(leafAt(document.head, "cuda_version")),
+    cudaVersion: readVersion(document.head, "cuda_version", "cuda_umd_version"),
     gpus,
     problems: problems.slice(0, REPORT_LIMITS.problemsMax),
   };
 }
 
-/** The driver's version. Driver 610 writes `610.57.04 [Deprecated; ... Use KMD Version instead]`. */
-function driverOf(head: Tree | null): string | null {
-  const version = wordOf(leafAt(head, "driver_version") ?? leafAt(head, "kmd_version"));
+/** Driver 610 has new names for its versions, and writes `610.57.04 [Deprecated; ...]` under the old ones. */
+function readVersion(head: Tree | null, oldName: string, newName: string): string | null {
+  const version = wordOf(leafAt(head, oldName) ?? leafAt(head, newName));
   return version?.split(" [")[0] ?? null;
 }
 
