@@ -122,6 +122,27 @@ describe("the provider for Azure", () => {
     expect(asked).toEqual([["/metadata/identity/oauth2/token", "true", `${azure.url}/`, client || null]]);
   });
 
+  /** A provider whose metadata service gives these answers, and then tokens that are valid. */
+  async function openWithTokens(...answers: object[]): Promise<AzureProvider> {
+    const { url } = await serve((_, response) =>
+      response.end(JSON.stringify({ access_token: TOKEN, expires_in: "86400", ...answers.shift() })),
+    );
+    return open("", { managedIdentity: true, metadataUrl: url.origin, tenant: "" });
+  }
+
+  it("does not use a token from the metadata service's cache beyond its end", async () => {
+    const ended = { expires_on: String(Math.floor(Date.now() / 1_000)) };
+    const provider = await openWithTokens(ended, { access_token: "the second" });
+    expect(await provider.list("m", signal)).toMatchObject({ kind: "machines" });
+    expect(await provider.list("m", signal)).toMatchObject({ kind: "failed" });
+  });
+
+  it("asks for a new token after Azure has refused one", async () => {
+    const provider = await openWithTokens({ access_token: "revoked" });
+    expect(await provider.list("m", signal)).toMatchObject({ kind: "failed" });
+    expect(await provider.list("m", signal)).toMatchObject({ kind: "machines" });
+  });
+
   it.each([
     [400, "invalid"],
     [410, "passing"],

@@ -16,15 +16,15 @@ export class AzureProvider implements Provider {
   readonly listEveryMs = 15_000;
   readonly settleMs = 60_000;
   readonly #account: AzureAccount;
-  readonly #client: ComputeManagementContext;
+  readonly #connect: () => ComputeManagementContext;
+  #client: ComputeManagementContext;
 
   constructor(account: AzureAccount, clientSecret: string) {
     this.#account = account;
     const { endpoint, subscription } = account;
-    this.#client = createComputeManagement(credential(account, clientSecret), subscription, {
-      endpoint,
-      credentials: { scopes: [`${endpoint}/.default`] },
-    });
+    const options = { endpoint, credentials: { scopes: [`${endpoint}/.default`] } };
+    this.#connect = () => createComputeManagement(credential(account, clientSecret), subscription, options);
+    this.#client = this.#connect();
   }
 
   create(order: MachineOrder, signal: AbortSignal): Promise<Done> {
@@ -90,7 +90,7 @@ export class AzureProvider implements Provider {
     try {
       return (await get(this.#client, this.#group, name, options)).tags?.[MESH_TAG] ?? "";
     } catch (error) {
-      if (error instanceof Error && "statusCode" in error && error.statusCode === 404) return null;
+      if (hasStatus(error, 404)) return null;
       throw error;
     }
   }
@@ -114,12 +114,18 @@ export class AzureProvider implements Provider {
       ]);
     } catch (error) {
       signal.throwIfAborted();
+      // A client keeps its token until that expires, even if Azure refuses it.
+      if (hasStatus(error, 401)) this.#client = this.#connect();
       return { kind: "failed", problem: problemOf(error) };
     } finally {
       clearTimeout(timer);
       over.abort();
     }
   }
+}
+
+function hasStatus(error: unknown, status: number): boolean {
+  return error instanceof Error && "statusCode" in error && error.statusCode === status;
 }
 
 /**

@@ -6,7 +6,13 @@ import { azure } from "../../notices/azure.ts";
 
 const ANSWER_MS_MAX = 30_000;
 
-const granted = z.object({ access_token: z.string(), expires_in: z.coerce.number() });
+const granted = z.object({
+  access_token: z.string(),
+  /** Seconds from the token's issue, which is long ago if the metadata service has cached it. */
+  expires_in: z.coerce.number(),
+  /** Unix seconds; only the metadata service gives it. */
+  expires_on: z.coerce.number().optional(),
+});
 const refused = z.object({ error_description: z.string() });
 
 interface TokenRequest extends Omit<HttpRequest, "timeoutMs"> {
@@ -66,8 +72,10 @@ async function requestToken({ url, transient = [], ...request }: TokenRequest): 
   );
   const answer: unknown = await new Response(text).json().catch(() => null);
   const { data } = granted.safeParse(answer);
-  if (data !== undefined)
-    return { token: data.access_token, expiresOnTimestamp: Date.now() + data.expires_in * 1_000 };
+  if (data !== undefined) {
+    const { access_token: token, expires_on: endS = Date.now() / 1_000 + data.expires_in } = data;
+    return { token, expiresOnTimestamp: endS * 1_000 };
+  }
   const why = refused.safeParse(answer).data?.error_description ?? `status ${status}`;
   const error = new Error(`${url.origin} gives no token: ${why}`);
   throw transient.includes(status) ? error : Object.assign(error, { statusCode: status });
