@@ -79,6 +79,15 @@ it.each([
   });
 });
 
+it.each([
+  ["e2-standard-4", false, "MIGRATE"],
+  ["e2-standard-4", true, "TERMINATE"],
+  ["a3-highgpu-8g", false, "TERMINATE"],
+])("the example for gcloud gives %s with spot %s the maintenance policy %s", async (size, spot, policy) => {
+  await exampleOf("gcloud").create({ ...SPOT_ORDER, size, spot }, signal);
+  expect(readFileSync(join(dir, "vms.calls"), "utf8")).toContain(`--maintenance-policy ${policy}`);
+});
+
 it.each(["aws", "gcloud"] as const)("the example for %s names its missing tool", async (cloud) => {
   const provider = exampleOf(cloud);
   rmSync(join(dir, "bin", cloud));
