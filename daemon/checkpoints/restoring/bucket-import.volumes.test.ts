@@ -144,7 +144,7 @@ it("digests decide which files are sent again", async () => {
   for (const nth of [1, 2]) {
     gang.write(0, "weights", Buffer.alloc(LARGE, nth));
     fs.utimesSync(gang.path(0, "weights"), 1, 1);
-    expect((await exportNewest(gang, nth)).includes(digestBlock(base))).toBe(nth === 1);
+    expect((await exportNewest(gang, nth)).includes(digestBlock(base, "blake3"))).toBe(nth === 1);
   }
   await resume(gang, [0], 2);
   expect(fs.readFileSync(gang.path(0, "weights"))[0]).toBe(2);
@@ -155,12 +155,12 @@ it("a file that breaks off holds back only the marker, and the next try sends th
   const good = Buffer.alloc(LARGE, 1);
   gang.write(0, "bad", Buffer.alloc(BLOCK_BYTES + 1));
   gang.write(0, "good", good);
-  await expect(exportNewest(gang, 1, digestBlock(Buffer.of(0)))).rejects.toThrow(
+  await expect(exportNewest(gang, 1, digestBlock(Buffer.of(0), "blake3"))).rejects.toThrow(
     "is not complete: bad: damaged",
   );
   expect(fs.readdirSync(copyPath(gang))).toEqual(["good"]);
   expect(fs.existsSync(`${copyPath(gang)}.complete`)).toBe(false);
-  expect(await exportNewest(gang)).not.toContain(digestBlock(good));
+  expect(await exportNewest(gang)).not.toContain(digestBlock(good, "blake3"));
   await resume(gang);
 });
 
