@@ -107,6 +107,8 @@ const API_CALLS = {
   TestResume: { role: "contributor", scope: { jobId: "job" }, changesJobs: true },
   RemoveJobs: { role: "contributor", scope: { jobIds: "job" }, changesJobs: true },
   NoteCheckpoint: { role: "contributor", scope: { jobId: "job" }, audit: false, changesJobs: true },
+  SetSecret: { role: "contributor", scope: "handler" },
+  SetPersonalSecret: { role: "contributor", scope: "handler" },
   // An upload is audited through the call that uses it.
   PutContent: { role: "contributor", scope: "shared", route: "local", audit: false },
   PutTree: { role: "contributor", scope: "shared", route: "local", audit: false, tokens: false },
@@ -137,7 +139,6 @@ const API_CALLS = {
   ListProviders: { role: "operator", scope: "mesh" },
   CheckProvider: { role: "operator", scope: "mesh", route: "watch", audit: false },
   ChangePool: { role: "operator", scope: "mesh" },
-  SetSecret: { role: "operator", scope: "handler" },
   SetQuota: { role: "operator", scope: "mesh" },
   SetVote: { role: "operator", scope: "mesh" },
   ListAudit: { role: "operator", scope: "mesh", route: "local" },

@@ -28,6 +28,20 @@ it("gpumesh secret set takes a value from stdin, without the line feed at its en
     { name: "KEY" },
   ]);
   expect((await bench.run(["secret", "list"])).stdout).toMatch(
-    /^NAME +WORKSPACE +SET BY +SET AT\nKEY +all +ann +2023-/,
+    /^NAME +WORKSPACE +SET BY +SET AT +KIND\nKEY +all +ann +2023-/,
   );
+});
+
+it("--personal stores nothing in a mesh that has no personal secrets", async () => {
+  const shared: string[] = [];
+  await bench.serve({
+    SetSecret: ({ request: { name } }, reply) => {
+      shared.push(name);
+      reply(null, {});
+    },
+  });
+  const { exitCode, stderr } = await bench.run(["secret", "set", "KEY", "--personal"], "value");
+  expect(stderr).toContain("gpumesh mesh upgrade");
+  expect(exitCode).not.toBe(0);
+  expect(shared).toEqual([]);
 });

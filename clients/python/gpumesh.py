@@ -428,6 +428,17 @@ class Mesh:
                 raise TimeoutError(f"sweep {sweep} has not ended after {timeout} s")
             time.sleep(1)
 
+    def set_secret(self, name: str, value: str | None, personal: bool = False, workspace: str = "") -> None:
+        """Stores a secret, or with None removes it. Only your jobs get a personal one; a contributor's always is."""
+        if personal and workspace:
+            raise ValueError("a personal secret has no workspace: give only one of the two")
+        given = {**({} if value is None else {"value": value}), **({"workspace": workspace} if workspace else {})}
+        self.call("SetPersonalSecret" if personal else "SetSecret", requestId=str(uuid.uuid4()), name=name, **given)
+
+    def secrets(self) -> list[dict[str, Any]]:
+        """The mesh's secrets and your personal ones, without values: dictionaries with name, kind and workspace."""
+        return self.call("ListSecrets")["secrets"]
+
     def call(self, method: str, **request: Any) -> dict[str, Any]:
         """Any call of the mesh's API by its name in api.proto, e.g. call("ListNodes")."""
         return self._ask(method, request, "application/json", lambda answer: json.loads(answer.read()))

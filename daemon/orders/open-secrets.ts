@@ -1,6 +1,7 @@
 import type { JobSummary } from "../../model/job/job.ts";
 import type { ProviderRecord } from "../../model/pool/provider.ts";
 import type { PoolSettings } from "../../model/pool/pool.ts";
+import { splitSecretName } from "../../model/secrets/personal.ts";
 import {
   isVolumeSecret,
   listStorage,
@@ -9,6 +10,7 @@ import {
   volumeSecretName,
   type Secret,
 } from "../../model/secrets/secret.ts";
+import { listWithheld } from "../../state/secret-access.ts";
 import type { StateView } from "../../state/state-view.ts";
 import type { Secrets } from "../../proto/gen/gpumesh/v1/Secrets.ts";
 import { KEPT_OWNER, ownerOfJob, unsealInMesh } from "../security/sealing.ts";
@@ -20,6 +22,8 @@ export function secretsOfJob(
 ): Secrets | null {
   const secrets = secretsIn(spec);
   if (secrets.length === 0) return null;
+  const [withheld] = listWithheld(view, spec);
+  if (withheld !== undefined) return { fault: withheld };
   const owner = ownerOfJob(requestId);
   const values: Record<string, string> = {};
   for (const secret of secrets) {
@@ -69,7 +73,7 @@ function valueOf({ mesh }: StateView, secret: Secret, owner: string): string | n
 }
 
 function whyMissing(secret: Secret): string {
-  return "kept" in secret
-    ? `secret ${secret.kept} no longer exists: run gpumesh secret set ${secret.kept}`
-    : `the secret ${secret.name} can no longer be read: submit the job again`;
+  if ("sealed" in secret) return `the secret ${secret.name} can no longer be read: submit the job again`;
+  const { holder, name } = splitSecretName(secret.kept);
+  return `secret ${secret.kept} no longer exists: run gpumesh secret set ${name}${holder === undefined ? "" : " --personal"}`;
 }

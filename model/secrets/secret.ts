@@ -14,10 +14,13 @@ export type SecretValue =
 
 /** What the mesh keeps for jobs and pools to refer to. */
 export interface KeptSecret {
+  /** See `splitSecretName`. */
   readonly name: string;
   readonly sealed: string;
-  /** Users with a role for another workspace cannot use it; absent if everybody can. */
+  /** Only the jobs of this workspace get it; absent for those of all. */
   readonly workspace?: string;
+  /** A provider that was removed or replaced had this value, which may still open the cloud. */
+  readonly wasForProvider?: true;
   readonly setBy: string;
   /** Unix ms. */
   readonly setAt: number;

@@ -255,6 +255,7 @@ import type { SetFileServerReply as _gpumesh_v1_SetFileServerReply, SetFileServe
 import type { SetFileServerRequest as _gpumesh_v1_SetFileServerRequest, SetFileServerRequest__Output as _gpumesh_v1_SetFileServerRequest__Output } from './gpumesh/v1/SetFileServerRequest.ts';
 import type { SetPersonReply as _gpumesh_v1_SetPersonReply, SetPersonReply__Output as _gpumesh_v1_SetPersonReply__Output } from './gpumesh/v1/SetPersonReply.ts';
 import type { SetPersonRequest as _gpumesh_v1_SetPersonRequest, SetPersonRequest__Output as _gpumesh_v1_SetPersonRequest__Output } from './gpumesh/v1/SetPersonRequest.ts';
+import type { SetPersonalSecretRequest as _gpumesh_v1_SetPersonalSecretRequest, SetPersonalSecretRequest__Output as _gpumesh_v1_SetPersonalSecretRequest__Output } from './gpumesh/v1/SetPersonalSecretRequest.ts';
 import type { SetPoolReply as _gpumesh_v1_SetPoolReply, SetPoolReply__Output as _gpumesh_v1_SetPoolReply__Output } from './gpumesh/v1/SetPoolReply.ts';
 import type { SetPoolRequest as _gpumesh_v1_SetPoolRequest, SetPoolRequest__Output as _gpumesh_v1_SetPoolRequest__Output } from './gpumesh/v1/SetPoolRequest.ts';
 import type { SetProviderReply as _gpumesh_v1_SetProviderReply, SetProviderReply__Output as _gpumesh_v1_SetProviderReply__Output } from './gpumesh/v1/SetProviderReply.ts';
@@ -575,6 +576,7 @@ export interface ProtoGrpcType {
       SetFileServerRequest: MessageTypeDefinition<_gpumesh_v1_SetFileServerRequest, _gpumesh_v1_SetFileServerRequest__Output>
       SetPersonReply: MessageTypeDefinition<_gpumesh_v1_SetPersonReply, _gpumesh_v1_SetPersonReply__Output>
       SetPersonRequest: MessageTypeDefinition<_gpumesh_v1_SetPersonRequest, _gpumesh_v1_SetPersonRequest__Output>
+      SetPersonalSecretRequest: MessageTypeDefinition<_gpumesh_v1_SetPersonalSecretRequest, _gpumesh_v1_SetPersonalSecretRequest__Output>
       SetPoolReply: MessageTypeDefinition<_gpumesh_v1_SetPoolReply, _gpumesh_v1_SetPoolReply__Output>
       SetPoolRequest: MessageTypeDefinition<_gpumesh_v1_SetPoolRequest, _gpumesh_v1_SetPoolRequest__Output>
       SetProviderReply: MessageTypeDefinition<_gpumesh_v1_SetProviderReply, _gpumesh_v1_SetProviderReply__Output>

@@ -2390,6 +2390,10 @@ interface KeptSecret__Output {
    * Whose it is; empty if it is everybody's.
    */
   'workspace': (string);
+  /**
+   * `shared`, `personal` for the caller's own, or `provider` for a cloud provider's key, which no job gets.
+   */
+  'kind': (string);
 }
 interface Subscription__Output {
   'name': (string);
@@ -3337,14 +3341,17 @@ interface ResumeTestCalls {
 }
 interface SecretCalls {
   /**
-   * Stores a value that jobs and set-up tasks refer to by this name; null removes it. With a workspace, users who have a
-   * role for another one cannot use it.
+   * Stores a value that jobs and set-up tasks refer to by this name; null removes it. With a workspace, only that
+   * workspace's jobs get it. A personal secret is only for the caller's jobs; a contributor's is always personal.
    */
   setSecret(name: string, value: string | null, options?: {
     readonly workspace?: string;
+    readonly personal?: boolean;
     readonly requestId?: string;
-  }): Promise<void>;
-  /** All secrets, without their values. */
+  }): Promise<{
+    readonly personal: boolean;
+  }>;
+  /** The mesh's secrets and the caller's personal ones, without their values. */
   secrets(): Promise<readonly KeptSecret__Output[]>;
 }
 type Submitted = {

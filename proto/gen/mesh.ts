@@ -219,6 +219,7 @@ import type { ResubmitJobRequest as _gpumesh_v1_ResubmitJobRequest, ResubmitJobR
 import type { ResumeJobRequest as _gpumesh_v1_ResumeJobRequest, ResumeJobRequest__Output as _gpumesh_v1_ResumeJobRequest__Output } from './gpumesh/v1/ResumeJobRequest.ts';
 import type { ResumeNodesRequest as _gpumesh_v1_ResumeNodesRequest, ResumeNodesRequest__Output as _gpumesh_v1_ResumeNodesRequest__Output } from './gpumesh/v1/ResumeNodesRequest.ts';
 import type { Secrets as _gpumesh_v1_Secrets, Secrets__Output as _gpumesh_v1_Secrets__Output } from './gpumesh/v1/Secrets.ts';
+import type { SetPersonalSecretRequest as _gpumesh_v1_SetPersonalSecretRequest, SetPersonalSecretRequest__Output as _gpumesh_v1_SetPersonalSecretRequest__Output } from './gpumesh/v1/SetPersonalSecretRequest.ts';
 import type { SetSecretReply as _gpumesh_v1_SetSecretReply, SetSecretReply__Output as _gpumesh_v1_SetSecretReply__Output } from './gpumesh/v1/SetSecretReply.ts';
 import type { SetSecretRequest as _gpumesh_v1_SetSecretRequest, SetSecretRequest__Output as _gpumesh_v1_SetSecretRequest__Output } from './gpumesh/v1/SetSecretRequest.ts';
 import type { SettledJobsReply as _gpumesh_v1_SettledJobsReply, SettledJobsReply__Output as _gpumesh_v1_SettledJobsReply__Output } from './gpumesh/v1/SettledJobsReply.ts';
@@ -513,6 +514,7 @@ export interface ProtoGrpcType {
       ResumeJobRequest: MessageTypeDefinition<_gpumesh_v1_ResumeJobRequest, _gpumesh_v1_ResumeJobRequest__Output>
       ResumeNodesRequest: MessageTypeDefinition<_gpumesh_v1_ResumeNodesRequest, _gpumesh_v1_ResumeNodesRequest__Output>
       Secrets: MessageTypeDefinition<_gpumesh_v1_Secrets, _gpumesh_v1_Secrets__Output>
+      SetPersonalSecretRequest: MessageTypeDefinition<_gpumesh_v1_SetPersonalSecretRequest, _gpumesh_v1_SetPersonalSecretRequest__Output>
       SetSecretReply: MessageTypeDefinition<_gpumesh_v1_SetSecretReply, _gpumesh_v1_SetSecretReply__Output>
       SetSecretRequest: MessageTypeDefinition<_gpumesh_v1_SetSecretRequest, _gpumesh_v1_SetSecretRequest__Output>
       SettledJobsReply: MessageTypeDefinition<_gpumesh_v1_SettledJobsReply, _gpumesh_v1_SettledJobsReply__Output>

@@ -6,6 +6,7 @@ import { updatedSpec, type JobUpdate } from "../../model/job/job-change.ts";
 import type { JobSpec } from "../../model/job/job.ts";
 import type { Sweep, SweepRules } from "../../model/job/sweep.ts";
 import { lookUpDefaults, withLongestTime } from "../../model/pool/pool-rules.ts";
+import { findHolder, withPersonalSecrets } from "../../model/secrets/personal.ts";
 import { withSealed } from "../../model/secrets/secret.ts";
 import {
   confine,
@@ -17,7 +18,7 @@ import { isConfined, type Principal } from "../../model/users/principal.ts";
 import type { StateView } from "../../state/state-view.ts";
 import { Demands } from "./demands.ts";
 import type { Input } from "./input-faults.ts";
-import { CAPACITY_RULES, missingSecrets, RIGHTS, RULES, type Review } from "./rules.ts";
+import { CAPACITY_RULES, listForeignPersonal, missingSecrets, RIGHTS, RULES, type Review } from "./rules.ts";
 import { withUploadedData } from "../../model/data/project-data.ts";
 import { hasOwnFiles, type ExportTarget } from "../../model/job/export.ts";
 import { remainsOf } from "../../model/job/removal.ts";
@@ -42,6 +43,8 @@ interface StoredJob {
 interface Details extends Partial<Pick<Review, "inputs" | "isPriorityGranted">> {
   /** The job belongs to a sweep that the mesh has accepted. */
   readonly isAccepted?: boolean;
+  /** When that sweep was submitted (Unix ms). */
+  readonly submittedAt?: number | undefined;
 }
 
 /**
@@ -87,7 +90,9 @@ export class Admission {
       trial,
     };
     const isPriorityGranted = update?.priority !== undefined && sweep.hasOwnPriority !== true;
-    const verdict = this.#admit(spec, { inputs, isPriorityGranted, isAccepted: this.#view.sweeps.has(id) });
+    const submittedAt = this.#view.sweeps.get(id)?.submittedAt;
+    const isAccepted = submittedAt !== undefined;
+    const verdict = this.#admit(spec, { inputs, isPriorityGranted, isAccepted, submittedAt });
     return verdict.kind === "faults"
       ? { ...verdict, faults: faultsOfTrial(parameters, verdict.faults) }
       : verdict;
@@ -114,14 +119,22 @@ export class Admission {
     };
     // The jobs of a former user remain for others to tend.
     const submitter = this.#findSubmitter(job) ?? this.#caller;
-    const denials = listNew((spec) => this.#listDenials(spec, submitter));
+    const denials = [
+      ...listNew((spec) => this.#listDenials(spec, submitter)),
+      ...(update.env ? this.#listExposed(job.submittedBy, after) : []),
+    ];
     return decide(update, denials, () => listNew((spec) => this.#listFaults(spec, job.submittedBy)));
   }
 
   /** The job does not run for this, so only the export counts. It uses the caller's secrets, and needs the caller's rights. */
   export(job: JobSpec, asked: ExportTarget): Verdict<ExportTarget> {
-    const target = { ...asked, merge: job.shared === true };
-    const spec = { ...remainsOf(job), ...defined({ alternatives: job.alternatives }), export: target };
+    const { mesh } = this.#view;
+    const spec = withPersonalSecrets(mesh, findHolder(mesh, this.#caller), {
+      ...remainsOf(job),
+      ...defined({ alternatives: job.alternatives }),
+      export: asked,
+    });
+    const target = { ...asked, ...spec.export, merge: job.shared === true };
     const inPlace = {
       path: "export",
       found: `a job that runs in place in ${job.workingDirectory}`,
@@ -137,10 +150,26 @@ export class Admission {
 
   #admit(asked: JobSpec, details: Details): Verdict {
     const submitter = this.#caller;
-    const spec = this.#confine(asked, submitter);
+    const spec = this.#withPersonalSecrets(this.#confine(asked, submitter), submitter, details.submittedAt);
     return decide(spec, this.#listDenials(spec, submitter), () =>
       this.#listFaults(spec, submitter.name, details).map((fault) => blameDefault(spec, fault)),
     );
+  }
+
+  /** New variables can run any code, with the personal secrets that the job has, or that a sweep's later trials will take. */
+  #listExposed(submittedBy: string, spec: JobSpec): readonly string[] {
+    const user = findSubmitterRights(this.#view.mesh, submittedBy, spec, this.#now);
+    const specs = user === null ? [spec] : [spec, this.#withPersonalSecrets(spec, user)];
+    return specs.flatMap((one) => listForeignPersonal(this.#view, this.#caller, one));
+  }
+
+  /** Work that is another user's gets none: an operator's rerun under that user's account, or the sweep of a removed namesake. */
+  #withPersonalSecrets(spec: JobSpec, submitter: Principal, submittedAt = Infinity): JobSpec {
+    const { mesh } = this.#view;
+    const user = mesh?.people?.find(({ name }) => name === submitter.name);
+    const isOfNamesake = user?.isNameReused === true && submittedAt < user.at;
+    const isOthers = isOfNamesake || (spec.confined === true && !isConfined(submitter));
+    return withPersonalSecrets(mesh, isOthers ? undefined : findHolder(mesh, submitter), spec);
   }
 
   #findSubmitter({ submittedBy, spec }: StoredJob): Principal | null {

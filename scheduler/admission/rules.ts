@@ -5,12 +5,14 @@ import { faultsOfCopies } from "../explain/results.ts";
 import type { Fault } from "../../model/fault.ts";
 import type { JobSpec } from "../../model/job/job.ts";
 import { priorityFaults, timeLimitFaults } from "../../model/pool/pool-rules.ts";
+import { findHolder, splitSecretName } from "../../model/secrets/personal.ts";
 import { placeOfSecret, secretsIn } from "../../model/secrets/secret.ts";
 import { whyNotAs } from "../../model/users/confinement.ts";
 import { whyNotOwn, type Principal } from "../../model/users/principal.ts";
 import { mayDo } from "../../model/users/user.ts";
 import { findSubmitter } from "../../state/change-target.ts";
 import { exporterFaults, identityFaults } from "../../state/files/exports.ts";
+import { listWithheld } from "../../state/secret-access.ts";
 import type { StateView } from "../../state/state-view.ts";
 import type { Demands } from "./demands.ts";
 import { inputFaults, type Input } from "./input-faults.ts";
@@ -37,6 +39,10 @@ export const RIGHTS = {
   role: ({ submitter: { name, role } }) =>
     mayDo(role, "contributor") ? null : `${name} has the role ${role}, but a job needs the role contributor`,
   workspace: ({ view, submitter, spec }) => listForeign(view, submitter, thingsOf(view, spec)),
+  storedSecrets: ({ view, submitter, spec }) => [
+    ...listWithheld(view, spec),
+    ...listForeignPersonal(view, submitter, spec),
+  ],
   runAs: ({ view, submitter, spec }) => whyNotAs(view.mesh, submitter, spec),
   // The new job takes over the run, and its checkpoints supersede those of the old one.
   ownRun: ({ view, submitter, spec: { resumes } }) =>
@@ -50,7 +56,7 @@ export const RULES = {
   timeLimit: ({ view, spec }) => timeLimitFaults(view.mesh, spec),
   priority: ({ view, spec, isPriorityGranted }) => (isPriorityGranted ? [] : priorityFaults(view.mesh, spec)),
   identity: ({ view, spec }) => identityFaults(view, spec),
-  secrets: ({ view, spec }) => missingSecrets(view, spec),
+  secrets: ({ view, spec }) => [...missingSecrets(view, spec), ...poolSecretFaults(view, spec)],
   dataSets: ({ view, spec }) => [...missingDataSets(view, spec), ...projectDataFaults(spec)],
   fileServers: ({ view, spec }) => faultsOfFileServers(view, spec),
 } satisfies Record<string, (review: Review) => readonly Fault[]>;
@@ -62,12 +68,37 @@ export const CAPACITY_RULES = {
   feasibility: ({ demands, spec, submittedBy }) => demands.check(spec, submittedBy),
 } satisfies Record<string, (review: Review) => readonly Fault[]>;
 
+/** A refusal for each personal secret of the job that the user does not hold. */
+export function listForeignPersonal({ mesh }: StateView, user: Principal, spec: JobSpec): readonly string[] {
+  const own = findHolder(mesh, user);
+  return secretsIn(spec).flatMap((secret) => {
+    if (!("kept" in secret)) return [];
+    const { holder = own, name } = splitSecretName(secret.kept);
+    return holder === own
+      ? []
+      : `the job has the personal secret ${name}, which these credentials of ${user.name} may not use; submit it as a new job`;
+  });
+}
+
+/** The job mounts its pool's volumes as it does its own. */
+function poolSecretFaults(view: StateView, { workspace, ...spec }: JobSpec): readonly Fault[] {
+  const pools = new Set((spec.alternatives ?? [spec]).map(({ pool }) => pool));
+  return [...pools].flatMap((pool) =>
+    listWithheld(view, { workspace, volumes: view.mesh?.pools?.[pool]?.volumes ?? [] }).map((why) => ({
+      path: "pool",
+      found: pool,
+      allowed: `a pool whose volumes the job may mount: ${why}`,
+    })),
+  );
+}
+
 /** A fault for each secret of the job that neither the user nor the mesh has. */
 export function missingSecrets({ mesh }: StateView, spec: JobSpec): readonly Fault[] {
   const known = new Set(mesh?.secrets?.map(({ name }) => name));
   return secretsIn(spec).flatMap((secret) => {
     if (!("kept" in secret) || known.has(secret.kept)) return [];
-    const { name, kept } = secret;
+    const { name } = secret;
+    const kept = splitSecretName(secret.kept).name;
     const allowed = `a secret that is set. Export ${kept} in your shell, or store it in the mesh: gpumesh secret set ${kept}`;
     return [{ path: placeOfSecret(name), found: `no secret ${kept}`, allowed }];
   });

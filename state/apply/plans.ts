@@ -12,6 +12,7 @@ import { machineNumber, type Machine } from "../../model/pool/machine.ts";
 import { troubleAfter, type PoolPlan, type Problem } from "../../model/pool/pool-plan.ts";
 import type { ApplyResult } from "../../model/command.ts";
 import type { PoolId } from "../../model/ids.ts";
+import { isPersonal } from "../../model/secrets/personal.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
@@ -158,13 +159,16 @@ export function setProvider(state: State, { requestId, name, provider }: SetProv
   return once(state, requestId, () => {
     const { plans, providers } = state.cloud;
     const kept = new Set(state.mesh?.secrets?.map((secret) => secret.name));
-    const missing = provider?.secrets.find((secret) => !kept.has(secret.kept))?.kept;
+    const missing = provider?.secrets.find(
+      (secret) => !kept.has(secret.kept) || isPersonal(secret.kept),
+    )?.kept;
     if (missing !== undefined)
       return refused(
         "not-found",
         `the mesh has no secret ${missing}; to create it: gpumesh secret set ${missing}`,
       );
     if (provider !== null) {
+      markSecretsOfProvider(state, name);
       state.cloud.put({ kind: "provider", provider });
       for (const plan of plans.values()) if (plan.provider === name) forgetFailures(state, plan.pool);
       return APPLIED;
@@ -176,9 +180,21 @@ export function setProvider(state: State, { requestId, name, provider }: SetProv
         "impossible",
         `cannot remove provider ${name}: pool ${user} gets its machines from it; delete the pool first: gpumesh pool delete ${user}`,
       );
+    markSecretsOfProvider(state, name);
     state.cloud.removeProvider(name);
     return APPLIED;
   });
+}
+
+/** Keeps the provider's keys from jobs after its record is gone. */
+function markSecretsOfProvider(state: State, provider: string): void {
+  const { mesh, cloud } = state;
+  const used = new Set(cloud.providers.get(provider)?.secrets.map(({ kept }) => kept));
+  if (mesh?.secrets === undefined || used.size === 0) return;
+  const secrets = mesh.secrets.map((one) =>
+    used.has(one.name) ? { ...one, wasForProvider: true as const } : one,
+  );
+  state.setMesh({ ...mesh, secrets });
 }
 
 function noPlan(pool: PoolId): ApplyResult {

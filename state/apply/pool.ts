@@ -3,6 +3,7 @@ import { onFileServers } from "../../model/data/file-server.ts";
 import type { NodeRecord } from "../../model/node/node.ts";
 import { findNodeSettings } from "../../model/pool/node-settings.ts";
 import type { PoolsSettings, SetupTask } from "../../model/pool/pool.ts";
+import { isPersonal } from "../../model/secrets/personal.ts";
 import { kindOf, whyNotMounted } from "../nodes/node-kind.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";
@@ -19,7 +20,7 @@ export function setPool(state: State, command: SetPool, index: number): ApplyRes
     if (replaces !== undefined && replaces !== (mesh.pools?.[pool]?.version ?? 0))
       return stale(`the settings of pool ${pool} keep changing: try again`);
     const kept = new Set(mesh.secrets?.map(({ name }) => name));
-    const missing = secretsOfPool(command).find((name) => !kept.has(name));
+    const missing = secretsOfPool(command).find((name) => !kept.has(name) || isPersonal(name));
     if (missing !== undefined)
       return refused(
         "not-found",

@@ -1,5 +1,6 @@
 import type { ApplyResult } from "../../model/command.ts";
 import { defined } from "../../model/defined.ts";
+import { nameHolder, splitSecretName } from "../../model/secrets/personal.ts";
 import { whyNotForLogin, whyUsedUp } from "../../model/tokens/join-token.ts";
 import type { LogIn, RemovePerson, SetPerson } from "../../model/users/user-command.ts";
 import { personalName, USERS_MAX, type UserRecord } from "../../model/users/user.ts";
@@ -65,12 +66,14 @@ export function logIn(state: State, { requestId, tokenId, secretHash, at }: LogI
   });
 }
 
-/** Personal notifications end with them. */
+/** Personal notifications and secrets end with them. */
 function endTokensOf(state: State, name: string): void {
   const { mesh } = state;
   const apiTokens = mesh?.apiTokens?.filter((token) => token.by !== name);
   const subscriptions = mesh?.subscriptions?.filter((one) => one.name !== personalName(name, one.name));
-  if (mesh !== null) state.setMesh({ ...mesh, ...defined({ apiTokens, subscriptions }) });
+  const holder = nameHolder(mesh, name);
+  const secrets = mesh?.secrets?.filter((secret) => splitSecretName(secret.name).holder !== holder);
+  if (mesh !== null) state.setMesh({ ...mesh, ...defined({ apiTokens, subscriptions, secrets }) });
 }
 
 /** The user with a role for this workspace only. Null is for all, undefined for the present one. */

@@ -28,13 +28,17 @@ export const ROWS: Record<
   role: [{ job: {}, says: /role/, binds: [], sbatch: "", batchAi: {}, update: { to: { name: "other" } } }],
   workspace: [
     { ...FOREIGN, job: { workspace: "speech" }, batchAi: {} },
-    { ...FOREIGN, job: { secrets: { S: { secret: "theirs" } } } },
     {
       ...FOREIGN,
       job: { after: ["afterok:1"] },
       sbatch: "--dependency=afterok:1",
       notBy: /of a sweep|rerun/,
     },
+  ],
+  storedSecrets: [
+    { job: { secrets: { S: { secret: "theirs" } } }, says: /secret theirs belongs to/ },
+    { job: { secrets: { S: { secret: "cloud" } } }, says: /provider's key/ },
+    { job: { export: { url: "s3://models", user: "lab", secret: "cloud" } }, says: /provider's key/ },
   ],
   runAs: [{ job: { runAs: "nobody" }, says: /runAs nobody/, binds: CONFINED }],
   ownRun: [

@@ -230,6 +230,9 @@ export class Scene {
     if (token) await this.commit({ kind: "createApiToken", token: { ...named, ...token } });
     await this.commit({ kind: "removePerson", name: "rex" });
     await this.commit({ kind: "setSecret", name: "theirs", sealed: "x", workspace: "speech" });
+    await this.commit({ kind: "setSecret", name: "cloud", sealed: "x" });
+    const provider = { name: "cloud", programs: {}, secrets: [{ name: "KEY", kept: "cloud" }] };
+    await this.commit({ kind: "setProvider", name: "cloud", provider });
     // So that all may name this upload.
     await this.commit({ kind: "setDataSet", name: "items", content: { ...CONTENT, files: 1 } });
   }

@@ -104,6 +104,7 @@ const daemonLayers: readonly Layer[] = [
     "launch",
   ]),
   layer("daemon/api", [
+    "migration",
     "daemon/orders",
     "daemon/backup",
     "daemon/installer",

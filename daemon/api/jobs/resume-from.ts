@@ -78,7 +78,7 @@ export async function pinExportedCheckpoint(
   if (outcome.kind === "faults") return outcome;
   const { found, failure, warning } = await orderBucketTask(
     { view, peers: context.peers, signal: AbortSignal.timeout(FIND_MS_MAX) },
-    { ...job, id: 0 },
+    { ...job, spec: outcome.value, id: 0 },
     { bucket, task: { kind: "find" }, node: listExporters(view, bucket, job.spec.pool)[0] },
   );
   if (failure) {

@@ -22,7 +22,7 @@ it("stores secrets that jobs refer to, and never shows their values", async () =
     caller("ann"),
   );
   expect(await listSecrets(context, {}, caller("ann"))).toEqual({
-    secrets: [{ name: "team-key", workspace: "", setBy: "ann", setAtMs: NOW }],
+    secrets: [{ name: "team-key", kind: "shared", workspace: "", setBy: "ann", setAtMs: NOW }],
   });
   await submitJob(context, jobRequest("request-2", jobFile), caller("ann"));
   expect(store.view().liveJob(jobId(1))?.spec.secrets).toEqual([{ name: "KEY", kept: "team-key" }]);

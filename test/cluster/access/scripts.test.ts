@@ -82,6 +82,21 @@ it("the Python client takes a secret from its environment, or says that the job 
   expect(said).toBe("succeeded\nthe job gets the mesh's secret TOK\n");
 });
 
+it("the Python client stores a personal secret, which the user's job gets", async () => {
+  const { token: own } = await mesh.client.createApiToken("own", { role: "", personal: true });
+  const said = await python(
+    `mesh = gpumesh.connect(token='${own}')`,
+    "mesh.set_secret('HUB', 'of the mesh')",
+    "mesh.set_secret('HUB', 'mine', personal=True)",
+    "kinds = lambda: [one['kind'] for one in mesh.secrets() if one['name'] == 'HUB']",
+    "job = mesh.run('[ $HUB = mine ]', None, secrets={'HUB': None}, slotsPerNode=1)",
+    "print(mesh.wait(job)['state'], kinds())",
+    "mesh.set_secret('HUB', None, personal=True)",
+    "print(kinds())",
+  );
+  expect(said).toBe("succeeded ['shared', 'personal']\n['shared']\n");
+});
+
 it("the Python client takes ordinary types, and crosses processes", async () => {
   const said = await python(
     "import datetime, fractions, multiprocessing, os, pathlib",

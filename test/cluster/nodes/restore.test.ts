@@ -46,6 +46,7 @@ it("one backup restores a mesh twice after all voters' disks are wiped, and no j
   );
 
   await client.setSecret("word", "secret");
+  await client.setSecret("own", "-own", { personal: true });
   await client.setPerson("ada", { role: "reader" });
   const ended = await mesh.succeeded(await submit("ended"));
   const unfenced = await submit("unfenced", `exec env UNFENCED=${dir} sleep 900`, { onNodeLost: "wait" });
@@ -83,12 +84,12 @@ it("one backup restores a mesh twice after all voters' disks are wiped, and no j
     expect(await mesh.log(ended.id)).toBe("ended\n");
     await client.resume(["n4"]);
     const { id } = await mesh.succeeded(
-      await submit("$WORD", "true", { secrets: { WORD: { secret: "word" } } }),
+      await submit("$WORD$OWN", "true", { secrets: { WORD: { secret: "word" }, OWN: { secret: "own" } } }),
     );
     expect(id).toBeGreaterThan(newest);
     newest = id;
   }
-  expect(runs()).toEqual(["ended", "unfenced", "queued", "forgotten", "secret", "secret"]);
+  expect(runs()).toEqual(["ended", "unfenced", "queued", "forgotten", "secret-own", "secret-own"]);
 
   await client.releaseJob(queued);
   expect((await mesh.succeeded(queued)).attempts[0]?.number).toBeGreaterThan(1);

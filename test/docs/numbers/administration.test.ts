@@ -27,6 +27,7 @@ import { NODE_TIMEOUT_MS_DEFAULT, SPOT_NODE_TIMEOUT_MS_DEFAULT } from "../../../
 import { RETENTION_MS } from "../../../model/job/retention.ts";
 import { OVERDUE_EXIT_CODE, STOP_GRACE_SECONDS_MAX } from "../../../model/job/time-limits.ts";
 import { WITNESSES_MAX } from "../../../model/node/witnesses.ts";
+import { PERSONAL_SECRETS_MAX } from "../../../state/apply/secret.ts";
 import { PERSONAL_TOKENS_MAX } from "../../../model/tokens/api-token.ts";
 import { VOTER_REPLACE_AFTER_MS_DEFAULT } from "../../../state/apply/voting.ts";
 import { NUMBERS_LEFT_OUT } from "../../../state/numbering.ts";
@@ -97,6 +98,7 @@ itStates("docs/operating/security.md", [
 itStates("docs/reference/security.md", [
   `CA, which is valid for ${AUTHORITY_YEARS} years`,
   `nodes and users are valid for ${CERTIFICATE_DAYS} days`,
+  `at most ${PERSONAL_SECRETS_MAX} personal secrets`,
 ]);
 
 itStates("docs/operating/team.md", [

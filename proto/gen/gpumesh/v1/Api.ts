@@ -146,6 +146,7 @@ import type { SetFileServerReply as _gpumesh_v1_SetFileServerReply, SetFileServe
 import type { SetFileServerRequest as _gpumesh_v1_SetFileServerRequest, SetFileServerRequest__Output as _gpumesh_v1_SetFileServerRequest__Output } from '../../gpumesh/v1/SetFileServerRequest.ts';
 import type { SetPersonReply as _gpumesh_v1_SetPersonReply, SetPersonReply__Output as _gpumesh_v1_SetPersonReply__Output } from '../../gpumesh/v1/SetPersonReply.ts';
 import type { SetPersonRequest as _gpumesh_v1_SetPersonRequest, SetPersonRequest__Output as _gpumesh_v1_SetPersonRequest__Output } from '../../gpumesh/v1/SetPersonRequest.ts';
+import type { SetPersonalSecretRequest as _gpumesh_v1_SetPersonalSecretRequest, SetPersonalSecretRequest__Output as _gpumesh_v1_SetPersonalSecretRequest__Output } from '../../gpumesh/v1/SetPersonalSecretRequest.ts';
 import type { SetPoolReply as _gpumesh_v1_SetPoolReply, SetPoolReply__Output as _gpumesh_v1_SetPoolReply__Output } from '../../gpumesh/v1/SetPoolReply.ts';
 import type { SetPoolRequest as _gpumesh_v1_SetPoolRequest, SetPoolRequest__Output as _gpumesh_v1_SetPoolRequest__Output } from '../../gpumesh/v1/SetPoolRequest.ts';
 import type { SetProviderReply as _gpumesh_v1_SetProviderReply, SetProviderReply__Output as _gpumesh_v1_SetProviderReply__Output } from '../../gpumesh/v1/SetProviderReply.ts';
@@ -923,14 +924,14 @@ export interface ApiClient extends grpc.Client {
   listQuotas(argument: _gpumesh_v1_ListQuotasRequest, callback: grpc.requestCallback<_gpumesh_v1_ListQuotasReply__Output>): grpc.ClientUnaryCall;
   
   /**
-   * Lists the secrets, without their values.
+   * Lists the mesh's secrets and the caller's personal ones, without their values.
    */
   ListSecrets(argument: _gpumesh_v1_ListSecretsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListSecretsReply__Output>): grpc.ClientUnaryCall;
   ListSecrets(argument: _gpumesh_v1_ListSecretsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListSecretsReply__Output>): grpc.ClientUnaryCall;
   ListSecrets(argument: _gpumesh_v1_ListSecretsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListSecretsReply__Output>): grpc.ClientUnaryCall;
   ListSecrets(argument: _gpumesh_v1_ListSecretsRequest, callback: grpc.requestCallback<_gpumesh_v1_ListSecretsReply__Output>): grpc.ClientUnaryCall;
   /**
-   * Lists the secrets, without their values.
+   * Lists the mesh's secrets and the caller's personal ones, without their values.
    */
   listSecrets(argument: _gpumesh_v1_ListSecretsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListSecretsReply__Output>): grpc.ClientUnaryCall;
   listSecrets(argument: _gpumesh_v1_ListSecretsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListSecretsReply__Output>): grpc.ClientUnaryCall;
@@ -1427,6 +1428,21 @@ export interface ApiClient extends grpc.Client {
   setPerson(argument: _gpumesh_v1_SetPersonRequest, callback: grpc.requestCallback<_gpumesh_v1_SetPersonReply__Output>): grpc.ClientUnaryCall;
   
   /**
+   * Stores a value that only the caller's jobs get. Their new jobs take it in place of the mesh's secret of that name.
+   */
+  SetPersonalSecret(argument: _gpumesh_v1_SetPersonalSecretRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SetSecretReply__Output>): grpc.ClientUnaryCall;
+  SetPersonalSecret(argument: _gpumesh_v1_SetPersonalSecretRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_SetSecretReply__Output>): grpc.ClientUnaryCall;
+  SetPersonalSecret(argument: _gpumesh_v1_SetPersonalSecretRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SetSecretReply__Output>): grpc.ClientUnaryCall;
+  SetPersonalSecret(argument: _gpumesh_v1_SetPersonalSecretRequest, callback: grpc.requestCallback<_gpumesh_v1_SetSecretReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Stores a value that only the caller's jobs get. Their new jobs take it in place of the mesh's secret of that name.
+   */
+  setPersonalSecret(argument: _gpumesh_v1_SetPersonalSecretRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SetSecretReply__Output>): grpc.ClientUnaryCall;
+  setPersonalSecret(argument: _gpumesh_v1_SetPersonalSecretRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_SetSecretReply__Output>): grpc.ClientUnaryCall;
+  setPersonalSecret(argument: _gpumesh_v1_SetPersonalSecretRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SetSecretReply__Output>): grpc.ClientUnaryCall;
+  setPersonalSecret(argument: _gpumesh_v1_SetPersonalSecretRequest, callback: grpc.requestCallback<_gpumesh_v1_SetSecretReply__Output>): grpc.ClientUnaryCall;
+  
+  /**
    * Replaces all settings of a pool by those of a pool file.
    */
   SetPool(argument: _gpumesh_v1_SetPoolRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SetPoolReply__Output>): grpc.ClientUnaryCall;
@@ -1473,6 +1489,7 @@ export interface ApiClient extends grpc.Client {
   
   /**
    * Stores an encrypted value that jobs and set-up tasks refer to by name. They get it from their next start on.
+   * That needs the role operator. For a contributor, the call is SetPersonalSecret.
    */
   SetSecret(argument: _gpumesh_v1_SetSecretRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SetSecretReply__Output>): grpc.ClientUnaryCall;
   SetSecret(argument: _gpumesh_v1_SetSecretRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_SetSecretReply__Output>): grpc.ClientUnaryCall;
@@ -1480,6 +1497,7 @@ export interface ApiClient extends grpc.Client {
   SetSecret(argument: _gpumesh_v1_SetSecretRequest, callback: grpc.requestCallback<_gpumesh_v1_SetSecretReply__Output>): grpc.ClientUnaryCall;
   /**
    * Stores an encrypted value that jobs and set-up tasks refer to by name. They get it from their next start on.
+   * That needs the role operator. For a contributor, the call is SetPersonalSecret.
    */
   setSecret(argument: _gpumesh_v1_SetSecretRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SetSecretReply__Output>): grpc.ClientUnaryCall;
   setSecret(argument: _gpumesh_v1_SetSecretRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_SetSecretReply__Output>): grpc.ClientUnaryCall;
@@ -1932,7 +1950,7 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   ListQuotas: grpc.handleUnaryCall<_gpumesh_v1_ListQuotasRequest__Output, _gpumesh_v1_ListQuotasReply>;
   
   /**
-   * Lists the secrets, without their values.
+   * Lists the mesh's secrets and the caller's personal ones, without their values.
    */
   ListSecrets: grpc.handleUnaryCall<_gpumesh_v1_ListSecretsRequest__Output, _gpumesh_v1_ListSecretsReply>;
   
@@ -2107,6 +2125,11 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   SetPerson: grpc.handleUnaryCall<_gpumesh_v1_SetPersonRequest__Output, _gpumesh_v1_SetPersonReply>;
   
   /**
+   * Stores a value that only the caller's jobs get. Their new jobs take it in place of the mesh's secret of that name.
+   */
+  SetPersonalSecret: grpc.handleUnaryCall<_gpumesh_v1_SetPersonalSecretRequest__Output, _gpumesh_v1_SetSecretReply>;
+  
+  /**
    * Replaces all settings of a pool by those of a pool file.
    */
   SetPool: grpc.handleUnaryCall<_gpumesh_v1_SetPoolRequest__Output, _gpumesh_v1_SetPoolReply>;
@@ -2123,6 +2146,7 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   
   /**
    * Stores an encrypted value that jobs and set-up tasks refer to by name. They get it from their next start on.
+   * That needs the role operator. For a contributor, the call is SetPersonalSecret.
    */
   SetSecret: grpc.handleUnaryCall<_gpumesh_v1_SetSecretRequest__Output, _gpumesh_v1_SetSecretReply>;
   
@@ -2281,6 +2305,7 @@ export interface ApiDefinition extends grpc.ServiceDefinition {
   SetDataSet: MethodDefinition<_gpumesh_v1_SetDataSetRequest, _gpumesh_v1_SetDataSetReply, _gpumesh_v1_SetDataSetRequest__Output, _gpumesh_v1_SetDataSetReply__Output>
   SetFileServer: MethodDefinition<_gpumesh_v1_SetFileServerRequest, _gpumesh_v1_SetFileServerReply, _gpumesh_v1_SetFileServerRequest__Output, _gpumesh_v1_SetFileServerReply__Output>
   SetPerson: MethodDefinition<_gpumesh_v1_SetPersonRequest, _gpumesh_v1_SetPersonReply, _gpumesh_v1_SetPersonRequest__Output, _gpumesh_v1_SetPersonReply__Output>
+  SetPersonalSecret: MethodDefinition<_gpumesh_v1_SetPersonalSecretRequest, _gpumesh_v1_SetSecretReply, _gpumesh_v1_SetPersonalSecretRequest__Output, _gpumesh_v1_SetSecretReply__Output>
   SetPool: MethodDefinition<_gpumesh_v1_SetPoolRequest, _gpumesh_v1_SetPoolReply, _gpumesh_v1_SetPoolRequest__Output, _gpumesh_v1_SetPoolReply__Output>
   SetProvider: MethodDefinition<_gpumesh_v1_SetProviderRequest, _gpumesh_v1_SetProviderReply, _gpumesh_v1_SetProviderRequest__Output, _gpumesh_v1_SetProviderReply__Output>
   SetQuota: MethodDefinition<_gpumesh_v1_SetQuotaRequest, _gpumesh_v1_SetQuotaReply, _gpumesh_v1_SetQuotaRequest__Output, _gpumesh_v1_SetQuotaReply__Output>

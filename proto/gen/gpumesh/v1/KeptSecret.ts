@@ -10,6 +10,10 @@ export interface KeptSecret {
    * Whose it is; empty if it is everybody's.
    */
   'workspace'?: (string);
+  /**
+   * `shared`, `personal` for the caller's own, or `provider` for a cloud provider's key, which no job gets.
+   */
+  'kind'?: (string);
 }
 
 export interface KeptSecret__Output {
@@ -20,4 +24,8 @@ export interface KeptSecret__Output {
    * Whose it is; empty if it is everybody's.
    */
   'workspace': (string);
+  /**
+   * `shared`, `personal` for the caller's own, or `provider` for a cloud provider's key, which no job gets.
+   */
+  'kind': (string);
 }

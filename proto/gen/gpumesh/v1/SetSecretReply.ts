@@ -2,7 +2,15 @@
 
 
 export interface SetSecretReply {
+  /**
+   * The secret is the caller's personal one.
+   */
+  'personal'?: (boolean);
 }
 
 export interface SetSecretReply__Output {
+  /**
+   * The secret is the caller's personal one.
+   */
+  'personal': (boolean);
 }

@@ -15,8 +15,7 @@ export interface SetSecretRequest {
    */
   'value'?: (string);
   /**
-   * Users with a role for another workspace cannot use the secret. Empty to keep the present one; a new secret is then
-   * everybody's.
+   * Only the jobs of this workspace get the secret. Empty to keep the present one; a new secret is then everybody's.
    */
   'workspace'?: (string);
   '_value'?: "value";
@@ -36,8 +35,7 @@ export interface SetSecretRequest__Output {
    */
   'value'?: (string);
   /**
-   * Users with a role for another workspace cannot use the secret. Empty to keep the present one; a new secret is then
-   * everybody's.
+   * Only the jobs of this workspace get the secret. Empty to keep the present one; a new secret is then everybody's.
    */
   'workspace': (string);
   '_value'?: "value";
