@@ -6,7 +6,7 @@ import { call } from "./calls.ts";
 const ROLES = ["reader", "contributor", "operator", "owner"] as const;
 type Role = (typeof ROLES)[number];
 
-let access: Pick<Mesh, "role" | "workspace"> = { role: "reader", workspace: "" };
+let access: Pick<Mesh, "role" | "workspace" | "caller"> = { role: "reader", workspace: "" };
 
 /** Finds out what the user may do. Until then, no page has buttons that change something. */
 export async function learnRole(): Promise<void> {
@@ -17,6 +17,10 @@ export function may(needed: Role): boolean {
   const { role, workspace } = access;
   if (workspace !== "" && needed !== "contributor") return false;
   return ROLES.findIndex((each) => each === role) >= ROLES.indexOf(needed);
+}
+
+export function isCaller(user: string): boolean {
+  return user === access.caller;
 }
 
 export interface Action {

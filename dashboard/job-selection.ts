@@ -1,6 +1,6 @@
 import { h, type ComponentChild } from "preact";
 import type { JobSummary__Output as JobSummary } from "../proto/gen/gpumesh/v1/JobSummary.ts";
-import { may } from "./actions.ts";
+import { isCaller, may } from "./actions.ts";
 import { call } from "./calls.ts";
 import { COMPARE_PLACE } from "./compare-page.ts";
 import type { Column } from "./table.ts";
@@ -19,10 +19,13 @@ export class JobSelection {
     this.#changed = changed;
   }
 
-  column(shown: readonly JobSummary[]): Column<JobSummary> {
+  /** @param isOfOneUser the list's filter names a user. Otherwise other users' jobs are ticked only one by one. */
+  column(shown: readonly JobSummary[], isOfOneUser: boolean): Column<JobSummary> {
+    const all = isOfOneUser ? shown : shown.filter(({ user }) => isCaller(user));
+    const label = all.length === shown.length ? "Select all" : "Select all my jobs";
     return {
       title: "Select",
-      head: this.#checkbox("Select all", shown),
+      head: all.length > 0 ? this.#checkbox(label, all) : undefined,
       of: (job) => this.#checkbox(`Select ${jobNumber(job)}`, [job]),
     };
   }

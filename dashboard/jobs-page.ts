@@ -72,7 +72,11 @@ export class JobsPage {
     return h(
       "div",
       { class: "list" },
-      table([this.#selection.column(jobs), ...LISTS[this.title].columns], jobs, options),
+      table(
+        [this.#selection.column(jobs, param("user") !== ""), ...LISTS[this.title].columns],
+        jobs,
+        options,
+      ),
     );
   }
 

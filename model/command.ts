@@ -127,6 +127,7 @@ export interface InitialiseMesh {
   readonly founder: NodeId;
   /** The `FORMAT` of that daemon. */
   readonly format: number;
+  readonly ownJobsOnly?: true;
 }
 
 export interface AddJoinToken {

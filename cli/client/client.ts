@@ -328,7 +328,7 @@ export async function connectMesh(options: ConnectOptions = {}): Promise<Mesh> {
     ...peopleCalls(connection),
     ...historyCalls(connection),
     ...poolCalls(connection),
-    ...removalCalls(connection),
+    ...removalCalls(connection, () => holderOf(found.certificate)),
     ...secretCalls(connection),
     ...submitCalls(connection),
     ...subscriptionCalls(connection),

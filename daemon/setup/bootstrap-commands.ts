@@ -17,6 +17,7 @@ export function bootstrapCommands(
       authority: meshBootstrap.authority,
       founder: nodeId(name),
       format: FORMAT,
+      ownJobsOnly: true,
     },
     { kind: "addJoinToken", at, ...meshBootstrap.token },
   ];

@@ -1204,11 +1204,16 @@ interface Mesh__Output {
    * Contributors may change only their own jobs and data sets; absent if they may change all.
    */
   'ownJobsOnly'?: (boolean);
+  /**
+   * The caller's name.
+   */
+  'caller'?: (string);
   '_exactSlotsUsed'?: "exactSlotsUsed";
   '_userIsolation'?: "userIsolation";
   '_confinedUsers'?: "confinedUsers";
   '_gpuActivity'?: "gpuActivity";
   '_ownJobsOnly'?: "ownJobsOnly";
+  '_caller'?: "caller";
 }
 /**
  * The newest sample of a GPU. Values that the driver does not report are absent.
@@ -3308,9 +3313,15 @@ interface FreedRoom {
 interface RemovalCalls {
   /** What ended jobs take on the disk of a node. Rejects if the node does not count it in time. */
   leftovers(node: string): Promise<Leftovers__Output>;
-  /** The ended jobs whose details and files are still there, with the members of arrays and the trials of sweeps. */
-  endedJobs(options?: EndedJobsOptions): Promise<readonly number[]>;
-  /** The same, with the user of each. */
+  /**
+   * The ended jobs whose details and files are still there, with the members of arrays and the trials of sweeps.
+   *
+   * @param options.user a name, `me` or `all`. Default: `all` with `ids`, else `me`.
+   */
+  endedJobs(options?: EndedJobsOptions & {
+    readonly user?: string;
+  }): Promise<readonly number[]>;
+  /** The same for all users, with the user of each. */
   endedJobsByUser(options?: EndedJobsOptions): Promise<readonly {
     readonly id: number;
     readonly user: string;

@@ -87,7 +87,7 @@ async function record(site: Site): Promise<History> {
   await eventually(async () => site.cloud.rented.size === 0 && (await isCalm()), timeout);
   const results = await workload.readResults(jobs);
   await site.owner
-    .removeJobs(await site.owner.endedJobs())
+    .removeJobs(await site.owner.endedJobs({ user: "all" }))
     .catch((error: unknown) => errors.push(errorMessage(error)));
   let leftovers: readonly string[] = [];
   await eventually(async () => {

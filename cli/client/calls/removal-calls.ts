@@ -3,6 +3,7 @@ import type { KeptUpload__Output } from "../../../proto/gen/gpumesh/v1/KeptUploa
 import type { Leftovers__Output } from "../../../proto/gen/gpumesh/v1/Leftovers.ts";
 import { REMOVED_AT_ONCE_MAX } from "../../../model/job/removal-command.ts";
 import type { Connection } from "../connection.ts";
+import { matchUser } from "../user-filter.ts";
 
 export interface EndedJobsOptions {
   /** Jobs, arrays and sweeps. Rejects if one of them has not ended. Default: all ended jobs. */
@@ -24,9 +25,13 @@ export interface FreedRoom {
 export interface RemovalCalls {
   /** What ended jobs take on the disk of a node. Rejects if the node does not count it in time. */
   leftovers(node: string): Promise<Leftovers__Output>;
-  /** The ended jobs whose details and files are still there, with the members of arrays and the trials of sweeps. */
-  endedJobs(options?: EndedJobsOptions): Promise<readonly number[]>;
-  /** The same, with the user of each. */
+  /**
+   * The ended jobs whose details and files are still there, with the members of arrays and the trials of sweeps.
+   *
+   * @param options.user a name, `me` or `all`. Default: `all` with `ids`, else `me`.
+   */
+  endedJobs(options?: EndedJobsOptions & { readonly user?: string }): Promise<readonly number[]>;
+  /** The same for all users, with the user of each. */
   endedJobsByUser(
     options?: EndedJobsOptions,
   ): Promise<readonly { readonly id: number; readonly user: string }[]>;
@@ -45,7 +50,7 @@ export interface RemovalCalls {
   ): Promise<FreedRoom>;
 }
 
-export function removalCalls(connection: Connection): RemovalCalls {
+export function removalCalls(connection: Connection, caller: () => string): RemovalCalls {
   const inParts = async (
     ids: readonly number[],
     onlyCount: boolean,
@@ -76,7 +81,10 @@ export function removalCalls(connection: Connection): RemovalCalls {
   };
   return {
     endedJobsByUser,
-    endedJobs: async (options) => (await endedJobsByUser(options)).map(({ id }) => id),
+    async endedJobs(options = {}) {
+      const isChosen = matchUser(caller(), options.user ?? (options.ids?.length ? "all" : "me"));
+      return (await endedJobsByUser(options)).filter(({ user }) => isChosen(user)).map(({ id }) => id);
+    },
     leftovers: (node) => connection.unary("getLeftovers", { node }),
     roomOfJobs: (ids, { onProgress } = {}) => inParts(ids, true, onProgress),
     removeJobs: (ids, { onProgress } = {}) => inParts(ids, false, onProgress),

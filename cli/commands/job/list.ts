@@ -50,7 +50,9 @@ export function addListCommand(group: Command, bind: Bind, name = "list"): void 
     const sinceMs = given(options.since, (text) => beginOf("--since", text, Date.now()));
     return withMesh(cli, options, async (mesh) => {
       const filter = defined({
-        users: options.user?.map((user) => (user === "me" ? mesh.user : user)),
+        users: options.user?.includes("all")
+          ? undefined
+          : options.user?.map((user) => (user === "me" ? mesh.user : user)),
         names: options.name?.slice(),
         command: options.search,
         sinceMs,

@@ -1,5 +1,5 @@
 import { Option, type Command } from "commander";
-import { note, present, requireOwnProcess, withMesh, type Bind, type Cli } from "../../cli.ts";
+import { note, present, withMesh, type Bind, type Cli } from "../../cli.ts";
 import type { FreedRoom, Job, Mesh } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { formatBytes } from "../../../runtime/byte-size.ts";
@@ -7,6 +7,7 @@ import { span } from "../../output/times.ts";
 import { confirm } from "../confirm.ts";
 import { spanOf } from "../time-flags.ts";
 import { checkOneJob, jobNamed } from "./choice/job-words.ts";
+import { describeJobs, keepJobsOfUser } from "./choice/whose-jobs.ts";
 
 interface RemoveFlags {
   readonly endedBefore?: string;
@@ -24,7 +25,7 @@ export function addRemoveCommand(group: Command, bind: Bind): void {
     .description(
       "remove ended jobs, arrays and sweeps with all files in their own folders; number, name and outcome stay",
     )
-    .argument("[ids...]", "their numbers; without any, all jobs that fit the options")
+    .argument("[ids...]", "their numbers; without any, your jobs that fit the options")
     .option("--ended-before <time>", "only those that ended longer ago than this, such as 30d")
     .addOption(
       new Option("--state <states...>", "only those that ended like this").choices([
@@ -33,10 +34,7 @@ export function addRemoveCommand(group: Command, bind: Bind): void {
         "cancelled",
       ]),
     )
-    .option(
-      "--user <name>",
-      "only those of this user, me, or all (default: me when asked on a terminal, else all)",
-    )
+    .option("--user <name>", "only those of this user, me, or all (default without numbers: me)")
     .option("--yes", "do not ask");
   bind<RemoveFlags>(command, async (cli, options, words) => {
     const named = words.filter((word) => word !== "");
@@ -57,20 +55,7 @@ export function addRemoveCommand(group: Command, bind: Bind): void {
         if (!(await awaitLastCopies(cli, mesh, ids))) throw error;
         return findEnded();
       });
-      const user =
-        options.user ?? (ids.length === 0 && (await startsWithOwn(cli, options, mesh, found)) ? "me" : "all");
-      const name = user === "me" ? mesh.user : user;
-      const chosen = user === "all" ? found : found.filter((job) => job.user === name);
-      if (options.user === undefined && chosen.length < found.length) {
-        const others = describeJobs(
-          mesh,
-          found.filter((job) => job.user !== mesh.user),
-        );
-        note(
-          cli,
-          `Only your own jobs are chosen. This leaves ${others}; to choose those: --user NAME, or --user all`,
-        );
-      }
+      const chosen = keepJobsOfUser(cli, mesh, found, options.user ?? (ids.length > 0 ? "all" : undefined));
       const [jobs, whose] = [chosen.map(({ id }) => id), describeJobs(mesh, chosen)];
       if (jobs.length > 0 && options.yes !== true) await ask(cli, mesh, jobs, whose);
       const freed = await mesh.removeJobs(jobs, { onProgress: progressOn(cli, "removed", jobs.length) });
@@ -116,25 +101,6 @@ async function ask(cli: Cli, mesh: Mesh, jobs: readonly number[], whose: string)
       `in the job folders; to fetch them first: gpumesh job files get ${first}`,
   );
   await confirm(cli, "Remove?", "nothing was removed");
-}
-
-/** Scripts get all jobs, as they always did, unless the mesh would refuse that. */
-async function startsWithOwn(cli: Cli, { yes }: RemoveFlags, mesh: Mesh, found: EndedJobs): Promise<boolean> {
-  if (found.every(({ user }) => user === mesh.user)) return false;
-  requireOwnProcess(cli);
-  if (yes !== true && "isTTY" in cli.stdin && cli.stdin.isTTY === true) return true;
-  const { ownJobsOnly, role } = await mesh.status();
-  return ownJobsOnly === true && role === "contributor";
-}
-
-/** Such as `5 jobs (3 of ann, 2 of bob)`; without names if all are the caller's. */
-function describeJobs(mesh: Mesh, jobs: EndedJobs): string {
-  const all = jobs.length === 1 ? "1 job" : `${jobs.length} jobs`;
-  if (jobs.every(({ user }) => user === mesh.user)) return all;
-  const counts = [...Map.groupBy(jobs, ({ user }) => user)].map(
-    ([user, { length }]) => `${length} of ${user}`,
-  );
-  return counts.length === 1 ? `${all} of ${jobs[0]?.user}` : `${all} (${counts.join(", ")})`;
 }
 
 function noteKept(cli: Cli, { kept = [] }: FreedRoom): void {

@@ -51,7 +51,7 @@ export async function getMesh(
   const view = (await freshStore(context)).view();
   return {
     ...presentMesh(view, consensusOf(context), context.version, Visibility.forUser(view, user)),
-    ...defined({ role: user.role, workspace: user.workspace }),
+    ...defined({ caller: user.name, role: user.role, workspace: user.workspace }),
     ...presentRisks(view, context, user),
     gpuActivity: presentGpuActivity(view.activeJobs(), context, seenBy(user)),
   };

@@ -78,6 +78,7 @@ it("a contributor's commands have no rights on the machine", async () => {
   const owners = await mesh.submit({ customToolkitSettings: { commandLine: "sleep 60" } });
   await mesh.inState(owners, "running");
   expect(await type("carl", "job", "exec", String(owners), "--", "id")).toContain("needs the role operator");
+  expect(await type("carl", "job", "cancel", String(owners))).toContain("own-jobs-only");
   await mesh.client.cancel(owners, { now: true });
 });
 

@@ -59,7 +59,18 @@ async function serveJobs(): Promise<readonly number[]> {
 
 describe("jobs on the command line", () => {
   it.each<[readonly string[], readonly number[]]>([
-    [["20-25"], [25, 24, 22]],
+    [["20-25"], [24, 22]],
+    [["25-25"], []],
+    [["25"], [25]],
+    [
+      ["20-25", "--user", "all"],
+      [25, 24, 22],
+    ],
+    [["*a*", "--user", "bob"], [25]],
+    [
+      ["--state", "queued", "--user", "all"],
+      [25, 24],
+    ],
     [
       ["22", "24"],
       [22, 24],
@@ -76,6 +87,36 @@ describe("jobs on the command line", () => {
     const ran = await gpumesh("cancel", ...words);
     expect(new Set(cancelled)).toEqual(new Set(expected));
     expect(ran.exitCode).toBe(expected.length === 0 ? 1 : 0);
+  });
+
+  it("of other users are counted if a range leaves them alone", async () => {
+    await serveJobs();
+    expect((await gpumesh("cancel", "20-25")).stderr).toContain("This leaves 1 job of bob");
+  });
+
+  it.each<[readonly string[], readonly number[]]>([
+    [["--state", "succeeded"], [21]],
+    [["--ended-before", "1d"], [21]],
+    [["--state", "succeeded", "--user", "bob"], [20]],
+    [
+      ["--user", "all"],
+      [20, 21],
+    ],
+    [
+      ["20", "21"],
+      [20, 21],
+    ],
+  ])("of other users are removed only by number or by --user: remove --yes %j", async (words, expected) => {
+    const removed: number[] = [];
+    await bench.serve({
+      FindEndedJobs: (_, reply) => reply(null, { jobIds: [20, 21], users: ["bob", "ada"] }),
+      RemoveJobs({ request }, reply) {
+        removed.push(...request.jobIds);
+        reply(null, {});
+      },
+    });
+    expect(await gpumesh("remove", "--yes", ...words)).toMatchObject({ exitCode: 0 });
+    expect(removed).toEqual(expected);
   });
 
   it("are a sweep in place of its trials, if a pattern matches its name", async () => {

@@ -1,11 +1,13 @@
 import { Option, type Command } from "commander";
 import type { Job, Mesh } from "../../../client/client.ts";
+import { matchUser } from "../../../client/user-filter.ts";
 import { note, present, print, withMesh, type Cli, type GlobalOptions } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
 import { jsonDocument } from "../../../output/json.ts";
 import { jobName } from "../describe-job.ts";
 import { jobTable } from "../job-table.ts";
 import { jobNamed, jobsInRange, jobsOfUser, jobWord, matchNames } from "./job-words.ts";
+import { keepJobsOfUser } from "./whose-jobs.ts";
 
 export const UNENDED = ["queued", "starting", "running", "terminating"] as const;
 export const STATES = [...UNENDED, "succeeded", "failed", "cancelled"] as const;
@@ -25,7 +27,7 @@ export function addChoice(command: Command): Command {
     .addOption(
       new Option("--state <states...>", "instead of numbers: your jobs in these states").choices(STATES),
     )
-    .option("--user <name>", "instead of numbers: the jobs of this user, or me");
+    .option("--user <name>", "the jobs of this user, me or all; also with a range or a pattern");
 }
 
 /** What a command has to say about one job. */
@@ -36,7 +38,7 @@ export interface Answer {
 }
 
 interface Work {
-  /** It changes jobs. So it leaves out those that have ended, and a name must leave no choice. */
+  /** It changes jobs. So it leaves out those that have ended, a range means the caller's own, and a name must leave no choice. */
   readonly changes?: true;
   /** It still takes the ended jobs that a range or `--state` names. */
   readonly alsoEnded?: true;
@@ -59,7 +61,7 @@ export async function answerForJobs(
 ): Promise<number> {
   checkChoice(words, options);
   return withMesh(cli, options, async (mesh) => {
-    const names = await chosenJobs(mesh, words, options, work);
+    const names = await chosenJobs(cli, mesh, words, options, work);
     const ids = [...names.keys()];
     const nameOf = (id: number): string => names.get(id) ?? `${id}`;
     const [word = "", ...others] = words;
@@ -103,25 +105,30 @@ function apart(text: string, isFirst: boolean): string {
 }
 
 function checkChoice(words: readonly string[], { state, user }: ChoiceFlags): void {
-  for (const word of words) jobWord(word);
-  const isByOption = state !== undefined || user !== undefined;
-  if (words.length === 0 && !isByOption)
+  const isFilter = words.map(jobWord).every(isFilterWord);
+  if (words.length === 0 && state === undefined && user === undefined)
     throw new CliError(
       "which job? Give its number or name, several such as 20-25, or --state queued",
       EXIT.usage,
     );
-  if (words.length > 0 && isByOption)
+  if (words.length > 0 && (state !== undefined || (user !== undefined && !isFilter)))
     throw new CliError(
       `cannot combine job ${words.join(" ")} with --state or --user: give either jobs or filters`,
       EXIT.usage,
     );
 }
 
+/** A range of tasks names its array, so it is no filter. */
+function isFilterWord(word: ReturnType<typeof jobWord>): boolean {
+  return word.kind === "pattern" || (word.kind === "range" && word.array === null);
+}
+
 /** The numbers of the jobs, each with what the user calls it: `12`, or `12_7`. */
 async function chosenJobs(
+  cli: Cli,
   mesh: Mesh,
   words: readonly string[],
-  { state, user = "me" }: ChoiceFlags,
+  { state, user }: ChoiceFlags,
   { changes, alsoEnded }: Omit<Work, "ask">,
 ): Promise<ReadonlyMap<number, string>> {
   const skipsEnded = changes && !alsoEnded;
@@ -137,11 +144,16 @@ async function chosenJobs(
       const isRange = word.kind === "range";
       const all = await (isRange
         ? jobsInRange(mesh, word)
-        : jobsMatching(mesh, text, skipsEnded ? UNENDED : []));
+        : jobsMatching(mesh, text, user, skipsEnded ? UNENDED : []));
       // A sweep would start new trials in place of the changed ones.
-      const sweeps = skipsEnded && !isRange ? await sweepsMatching(mesh, text) : [];
-      const jobs = all.filter((job) => isMeant(job) && !sweeps.includes(job.trial?.sweepId ?? 0));
-      const none = isRange ? "there is no job" : "you have no job named";
+      const sweeps = skipsEnded && !isRange ? await sweepsMatching(mesh, text, user) : [];
+      const found = all
+        .filter((job) => isMeant(job) && !sweeps.includes(job.trial?.sweepId ?? 0))
+        .map((job) => ({ ...job, user: job.submittedBy }));
+      const whose = user ?? (changes && isFilterWord(word) ? undefined : "all");
+      const jobs = keepJobsOfUser(cli, mesh, found, whose);
+      const isOwn = user === undefined && (!isRange || found.length > 0);
+      const none = `${isOwn ? "you have" : "there is"} no job${isRange ? "" : " named"}`;
       if (jobs.length + sweeps.length === 0)
         throw new CliError(`${none} ${text}${skipsEnded ? " that has not ended" : ""}`, EXIT.failed);
       for (const job of jobs) names.set(job.id, jobName(job));
@@ -155,16 +167,25 @@ async function chosenJobs(
   return names;
 }
 
-async function jobsMatching(mesh: Mesh, pattern: string, states: readonly string[]): Promise<readonly Job[]> {
+async function jobsMatching(
+  mesh: Mesh,
+  pattern: string,
+  user: string | undefined,
+  states: readonly string[],
+): Promise<readonly Job[]> {
   const matches = matchNames([pattern]);
-  return (await jobsOfUser(mesh, "me", { states })).jobs.filter(({ name }) => matches(name));
+  return (await jobsOfUser(mesh, user, { states })).jobs.filter(({ name }) => matches(name));
 }
 
-/** The numbers of the caller's sweeps that have not ended. */
-async function sweepsMatching(mesh: Mesh, pattern: string): Promise<readonly number[]> {
-  const matches = matchNames([pattern]);
+/** The numbers of the user's sweeps that have not ended. */
+async function sweepsMatching(
+  mesh: Mesh,
+  pattern: string,
+  user: string | undefined,
+): Promise<readonly number[]> {
+  const [matches, isChosen] = [matchNames([pattern]), matchUser(mesh.user, user)];
   return (await mesh.sweeps()).sweeps
-    .filter(({ name, submittedBy, ended }) => submittedBy === mesh.user && !ended && matches(name))
+    .filter(({ name, submittedBy, ended }) => isChosen(submittedBy) && !ended && matches(name))
     .map(({ id }) => id);
 }
 

@@ -1,5 +1,6 @@
 import { NAME_PATTERN } from "../../../../model/text/resource-name.ts";
 import type { Job, JobList, JobsOptions, Mesh, Sweep } from "../../../client/client.ts";
+import { matchUser } from "../../../client/user-filter.ts";
 import { jobNumber } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
 import { parsePattern } from "../../map/pattern.ts";
@@ -102,18 +103,18 @@ export async function jobsInRange(
 }
 
 /**
- * The jobs of a user, the newest first; `me` is the caller. `more` only says whether older ones follow, because nobody
- * counts them.
+ * The jobs of a user, the newest first; `user` is as for `matchUser`. `more` only says whether older ones follow, because
+ * nobody counts them.
  */
 export async function jobsOfUser(
   mesh: Mesh,
-  user: string,
+  user: string | undefined,
   { limit = Infinity, ...options }: JobsOptions = {},
 ): Promise<JobList> {
-  const name = user === "me" ? mesh.user : user;
+  const isChosen = matchUser(mesh.user, user);
   const jobs: Job[] = [];
   for await (const page of mesh.jobPages(options)) {
-    jobs.push(...page.jobs.filter(({ submittedBy }) => submittedBy === name));
+    jobs.push(...page.jobs.filter(({ submittedBy }) => isChosen(submittedBy)));
     if (jobs.length > limit) break;
   }
   return { jobs: jobs.slice(0, limit), more: jobs.length > limit ? 1 : 0 };

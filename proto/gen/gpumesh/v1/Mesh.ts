@@ -57,11 +57,16 @@ export interface Mesh {
    * Contributors may change only their own jobs and data sets; absent if they may change all.
    */
   'ownJobsOnly'?: (boolean);
+  /**
+   * The caller's name.
+   */
+  'caller'?: (string);
   '_exactSlotsUsed'?: "exactSlotsUsed";
   '_userIsolation'?: "userIsolation";
   '_confinedUsers'?: "confinedUsers";
   '_gpuActivity'?: "gpuActivity";
   '_ownJobsOnly'?: "ownJobsOnly";
+  '_caller'?: "caller";
 }
 
 export interface Mesh__Output {
@@ -117,9 +122,14 @@ export interface Mesh__Output {
    * Contributors may change only their own jobs and data sets; absent if they may change all.
    */
   'ownJobsOnly'?: (boolean);
+  /**
+   * The caller's name.
+   */
+  'caller'?: (string);
   '_exactSlotsUsed'?: "exactSlotsUsed";
   '_userIsolation'?: "userIsolation";
   '_confinedUsers'?: "confinedUsers";
   '_gpuActivity'?: "gpuActivity";
   '_ownJobsOnly'?: "ownJobsOnly";
+  '_caller'?: "caller";
 }
