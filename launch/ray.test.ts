@@ -1,3 +1,4 @@
+import { spawnSync } from "node:child_process";
 import { expect, it } from "vitest";
 import type { JobSpec } from "../model/job/job.ts";
 import { rayLine } from "./ray.ts";
@@ -18,4 +19,26 @@ it.each<[string, Partial<JobSpec>, string]>([
   expect(rayLine(launchInput({ toolkit, gpusOnEach: 2, spec }), "python3", ":")).toContain(
     `--num-gpus 2${options} --node-ip-address`,
   );
+});
+
+it.each([
+  ["2.9.3", "token", true, false],
+  ["2.51.1", "token", true, false],
+  ["2.54.0", "disabled", true, false],
+  ["unknown", "token", true, false],
+  ["2.52.0", "token", true, true],
+  ["2.61.0", "token", true, true],
+  ["2.100.0", "token", true, true],
+  ["3.0.0.dev0", "token", true, true],
+  ["2.51.1", "token", false, true],
+])("Ray %s in mode %s, with other users: %s, starts: %s", (version, mode, hasOthers, starts) => {
+  const toolkit = { kind: "everyNode", framework: "ray", commandLine: ":", processesPerNode: null } as const;
+  const ray = `ray() { [ "$1" = --version ] && echo "ray, version ${version}" || exit 7; }`;
+  for (const partIndex of [0, 1]) {
+    const attempt = hasOthers ? ({ needsAuthentication: true } as const) : {};
+    const line = rayLine(launchInput({ toolkit, nodes: 2, attempt }, partIndex), "python3", ":");
+    const env = { RAY_AUTH_MODE: mode };
+    const { status, stderr } = spawnSync("/bin/sh", ["-c", `${ray}\n${line}`], { env, encoding: "utf8" });
+    expect([status, stderr.includes("has no authentication")]).toEqual(starts ? [7, false] : [1, true]);
+  }
 });

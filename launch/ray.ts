@@ -8,6 +8,16 @@ const MiB = 1_048_576;
 const HELPER_NAME = "ray-wait.py";
 const JOIN_SECONDS_MAX = 600;
 
+/**
+ * Ray has token authentication from 2.52.0 on (docs.ray.io/en/latest/ray-security/token-auth.html). An older one ignores
+ * RAY_AUTH_MODE, and prints its version as `ray, version 2.39.0`.
+ */
+const AUTHENTICATION_GUARD = `case $RAY_AUTH_MODE:$(ray --version) in
+token:*"version "2.5[2-9].* | token:*"version "2.[6-9][0-9].* | token:*"version "2.[1-9][0-9][0-9].* | token:*"version "[3-9].*) ;;
+*) echo "gpumesh: this Ray has no authentication, so other users could run code in the job: install Ray 2.52 or newer, and do not set RAY_AUTH_MODE" >&2; exit 1 ;;
+esac
+`;
+
 /** The shell line of one node of a Ray cluster. The head runs the driver once all workers have joined. */
 export function rayLine(input: LaunchInput, python: string, driver: string): string {
   const { attempt, partIndex, spec } = input;
@@ -23,10 +33,11 @@ export function rayLine(input: LaunchInput, python: string, driver: string): str
   const waitFor = `${python} -W ignore "$GPUMESH_ATTEMPT_DIR/${HELPER_NAME}"`;
   // On one machine, each node takes the first free name for its sockets (`_make_inc_temp` in ray/_private/node.py).
   const turn = isOnLoopback(attempt) ? `${waitFor} nodes ${partIndex} 2>/dev/null && ` : "";
+  const guard = attempt.needsAuthentication ? AUTHENTICATION_GUARD : "";
   if (partIndex > 0)
-    return `until ${turn}${start} --address ${quoteWord(headAddress(attempt))} --block; do sleep 1; done`;
+    return `${guard}until ${turn}${start} --address ${quoteWord(headAddress(attempt))} --block; do sleep 1; done`;
   const ports = first === null ? "" : ` --dashboard-port ${first} --ray-client-server-port ${first + 1}`;
-  return `${start} --head --port ${port}${ports} >&2 && ${waitFor} nodes ${attempt.parts.length} && ${driver} && ${waitFor} jobs`;
+  return `${guard}${start} --head --port ${port}${ports} >&2 && ${waitFor} nodes ${attempt.parts.length} && ${driver} && ${waitFor} jobs`;
 }
 
 function headAddress(attempt: Attempt): string {

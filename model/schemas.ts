@@ -355,6 +355,8 @@ export const attempt = z.object({
   notShared: text.exactOptional(),
   /** Its program makes the checkpoint directory itself, so an empty one is removed. */
   omitsDirectory: z.literal(true).exactOptional(),
+  /** Its Ray cluster must have authentication, because the mesh has users who may not run commands in every job. */
+  needsAuthentication: z.literal(true).exactOptional(),
   /** Its program is not told of that checkpoint. */
   startsOver: z.literal(true).exactOptional(),
   /** The results of the jobs in `inputsFrom`; absent for none. */

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { PlaceGang, PlannedPart } from "../../model/command.ts";
 import { nodeId, session, type JobId } from "../../model/ids.ts";
+import { activeAttempt } from "../../model/job/job.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
 
 const onTwo = { nodeCount: 2, shape: { kind: "share", gpus: 8, slots: 2 } } as const;
@@ -19,6 +20,24 @@ function changed(plan: PlaceGang, change: (part: PlannedPart) => Partial<Planned
 }
 
 describe("placeGang", () => {
+  it.each([
+    ["contributor", true],
+    ["operator", undefined],
+  ] as const)("demands authentication of a queued Ray job once the mesh has a %s: %s", (role, expected) => {
+    const cluster = clusterOf("dev1");
+    const toolkit = {
+      kind: "everyNode",
+      framework: "ray",
+      commandLine: ":",
+      processesPerNode: null,
+    } as const;
+    const job = cluster.submit({ toolkit });
+    cluster.must({ kind: "setPerson", at: 1, requestId: "user-bob", name: "bob", role, by: "admin" });
+    cluster.place(job, "dev1");
+    const attempt = activeAttempt(cluster.job(job));
+    expect([attempt?.number, attempt?.needsAuthentication]).toEqual([1, expected]);
+  });
+
   it("takes the whole gang, with its raft index as the fence", () => {
     const cluster = clusterOf("dev1", "dev2");
     const job = cluster.submit(onTwo);

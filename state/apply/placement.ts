@@ -13,6 +13,8 @@ import {
   type PastAttempt,
 } from "../../model/job/job.ts";
 import { describeHolder, permits, quotaKey, quotasOf } from "../../model/queueing/quota.ts";
+import { usesFramework } from "../../model/job/toolkit.ts";
+import { countConfined } from "../../model/users/confinement.ts";
 import { describeReservation } from "../../model/node/reservation.ts";
 import { isHeldBack } from "../array-limit.ts";
 import { demandOn, memoryRequestedBy } from "../capacity.ts";
@@ -87,6 +89,7 @@ export function placeGang(state: State, command: PlaceGang, index: number): Appl
   const { volumes, jobSettings, version = 0 } = state.mesh?.pools?.[job.spec.pool] ?? {};
   const image = findPinnedImage(state, job);
   const from = chooseCheckpoint(state, job);
+  const needsAuthentication = usesFramework(job.spec.toolkit, "ray") && countConfined(state.mesh) > 0;
   moveJob(state, {
     ...job,
     attempts: command.attempt,
@@ -110,6 +113,7 @@ export function placeGang(state: State, command: PlaceGang, index: number): Appl
         ...(from === undefined ? {} : { from }),
         ...(from?.verdict === "noSave" && { startsOver: true }),
         ...(job.history.some((past) => past.refusedDirectory) && { omitsDirectory: true }),
+        ...(needsAuthentication && { needsAuthentication }),
         ...(job.spec.sharedWorkingDirectory && warnOfOwnCopy(state, parts)),
       },
     },
