@@ -16,12 +16,10 @@ export function commandLineOrShell(words: readonly string[]): string {
  * Connects a command with this process's input and output, as a terminal if both are terminals. Returns its exit code.
  *
  * @param begin starts the command with these options
- * @param onActivity called whenever something is typed or printed
  */
 export async function runExecSession(
   cli: Cli,
   begin: (options: Omit<CommandOptions, "commandLine">) => UserCommand,
-  onActivity = (): void => undefined,
 ): Promise<number> {
   const { stdin, stdout } = cli;
   const terminal =
@@ -29,10 +27,7 @@ export async function runExecSession(
   const size = () => ({ rows: terminal?.output.rows ?? 0, columns: terminal?.output.columns ?? 0 });
   const type = cli.environment["TERM"] ?? "dumb";
   const command = begin({
-    onOutput(stream, data) {
-      onActivity();
-      return write(cli[stream], data);
-    },
+    onOutput: (stream, data) => write(cli[stream], data),
     ...(terminal === null ? {} : { terminal: { ...size(), type } }),
   });
   const resized = (): void => command.resize(size());
@@ -44,9 +39,9 @@ export async function runExecSession(
   const input = inputOf(command);
   terminal?.input.setRawMode(true);
   terminal?.output.on("resize", resized);
-  stdin.on("data", onActivity).pipe(input);
+  stdin.pipe(input);
   const { code, reason } = await command.exit.finally(() => {
-    stdin.off("data", onActivity).unpipe(input).pause();
+    stdin.unpipe(input).pause();
     terminal?.output.off("resize", resized);
     terminal?.input.setRawMode(false);
     release();

@@ -12,6 +12,7 @@ import { withSettings } from "../submit/settings.ts";
 import { prepareSubmission, submitPrepared } from "../submit/submission.ts";
 import { A_SHELL, runExecSession } from "./exec-session.ts";
 import { reportStateChanges } from "./report-state.ts";
+import { SESSION_FOLDER, untilIdle } from "./shell-idle.ts";
 import { describeEnd } from "./describe-job.ts";
 import { printFaults } from "../submit/print-faults.ts";
 import { withCallerValues } from "../submit/common-options.ts";
@@ -27,7 +28,6 @@ export interface ShellFlags extends JobFlags {
 }
 
 export const IDLE_DEFAULT = "30m";
-/** A timer can wait for at most 2^31 ms. */
 const IDLE_MS_MAX = 24 * 86_400_000;
 
 /** How long the job may take to end after its shell. */
@@ -37,7 +37,7 @@ const END_MS_MAX = 5_000;
  * Submits a job that only holds its resources, and runs a command in it at the caller's terminal.
  *
  * @param properties of the job file, over those of the options
- * @param commandLine by default a shell
+ * @param commandLine by default a shell. Only a shell has an idle limit.
  */
 export async function openShell(
   cli: Cli,
@@ -49,7 +49,8 @@ export async function openShell(
   const idleMs = spanOf("--idle", idle);
   if (idleMs === 0 || idleMs > IDLE_MS_MAX)
     throw new CliError(`--idle ${JSON.stringify(idle)}: give a time such as 30m, up to 24d`, EXIT.usage);
-  const customToolkitSettings = { commandLine: options.detach ? untilIdle(idleMs) : KEEP_PLACE };
+  const attachedLine = commandLine === undefined ? `${endWhenIdle(idleMs)}\n${KEEP_PLACE}` : KEEP_PLACE;
+  const customToolkitSettings = { commandLine: options.detach ? detachedLine(idleMs) : attachedLine };
   const { workdir: _, ...others } = withCallerValues(cli, options);
   const document = {
     name: "shell",
@@ -89,7 +90,7 @@ export async function openShell(
       return leaveRunning(cli, options, mesh, submitted.jobId);
     }
     return (await begun(cli, mesh, submitted.jobId))
-      ? use(cli, mesh, submitted.jobId, idleMs, commandLine)
+      ? use(cli, mesh, submitted.jobId, commandLine)
       : EXIT.interrupted;
   });
 }
@@ -113,32 +114,32 @@ exit 1`;
 const sessionLine = (commandLine?: string): string => `mkfifo ${PIPE} 2>/dev/null
 exec 9>${PIPE}
 trap : INT
+export GPUMESH_EXEC="${SESSION_FOLDER}shell"
 ${commandLine === undefined ? A_SHELL : `/bin/sh -c ${quoteWord(interruptibleLine(userLine(commandLine)))}`} 9>&-
 code=$?
 echo ${commandLine === undefined ? "0" : '"$code"'} >&9
 exit "$code"`;
 
+/** A terminal echoes what is typed, so the output of the sessions shows input too. */
+function endWhenIdle(idleMs: number): string {
+  const hasOutput = `(for out in "${SESSION_FOLDER}"*.out; do [ "$out" -nt "$mark" ] && exit; done)`;
+  return `{
+mark=$GPUMESH_JOB_TEMP/.idle
+${untilIdle(idleMs, hasOutput)}
+echo "no input, output, CPU use or GPU use for ${span(idleMs)}" >${PIPE}
+} &`;
+}
+
 /**
  * The command of a detached shell. Each connection is a `job exec`, which keeps a pipe in the folder rsh open
- * (user-command.sh). A GPU whose use is unknown counts as used.
+ * (user-command.sh).
  */
-function untilIdle(idleMs: number): string {
-  const seconds = Math.ceil(idleMs / 1_000);
-  const step = Math.min(5, seconds);
-  return `${DETACHED_SHELL_START}idle=0
-is_used() {
-  for pipe in "$GPUMESH_ATTEMPT_DIR"/rsh/*.read; do
-    for open in /proc/[0-9]*/fd/3; do [ "$open" -ef "$pipe" ] && return; done
-  done
-  [ "$GPUMESH_ATTEMPT_DIR/rsh" -nt "$mark" ] ||
-    { [ "$GPUMESH_NUM_GPUS" != 0 ] && nvidia-smi --query-gpu=utilization.gpu --format=csv,noheader,nounits -i "$NVIDIA_VISIBLE_DEVICES" | grep -qvx 0; }
-}
-while [ "$idle" -lt ${seconds} ]; do
-  touch "$mark"
-  sleep ${step}
-  if is_used; then idle=0; else idle=$((idle + ${step})); fi
-done
-echo "no connection and no GPU use for ${span(idleMs)}; to fetch your edits: gpumesh job files get $GPUMESH_JOB_ID"`;
+function detachedLine(idleMs: number): string {
+  const isConnected = `(for pipe in "${SESSION_FOLDER}"*.read; do
+    for open in /proc/[0-9]*/fd/3; do [ "$open" -ef "$pipe" ] && exit; done
+  done) || [ "${SESSION_FOLDER}" -nt "$mark" ]`;
+  return `${DETACHED_SHELL_START}${untilIdle(idleMs, isConnected)}
+echo "no connection, CPU use or GPU use for ${span(idleMs)}; to fetch your edits: gpumesh job files get $GPUMESH_JOB_ID"`;
 }
 
 /** Waits until the job runs. Returns false if Ctrl-C cancelled it before that. */
@@ -159,16 +160,10 @@ async function begun(cli: Cli, mesh: Mesh, jobId: number): Promise<boolean> {
 }
 
 /** Connects the user's terminal with the shell until the shell ends. The job ends with it. */
-async function use(cli: Cli, mesh: Mesh, jobId: number, idleMs: number, line?: string): Promise<number> {
-  const idle = setTimeout(() => {
-    const commandLine = `echo ${quoteWord(`nothing was typed or printed for ${span(idleMs)}`)} >${PIPE}`;
-    mesh.exec(jobId, { commandLine, onOutput: () => Promise.resolve() });
-  }, idleMs);
-  const code = await runExecSession(
-    cli,
-    (how) => mesh.exec(jobId, { ...how, commandLine: sessionLine(line) }),
-    () => void idle.refresh(),
-  ).finally(() => clearTimeout(idle));
+async function use(cli: Cli, mesh: Mesh, jobId: number, line?: string): Promise<number> {
+  const code = await runExecSession(cli, (how) =>
+    mesh.exec(jobId, { ...how, commandLine: sessionLine(line) }),
+  );
   // A preempted job is queued again. Without its shell it is useless, so cancel it.
   const job = await reportStateChanges(cli, mesh, jobId, AbortSignal.timeout(END_MS_MAX)).catch(async () => {
     await mesh.cancel(jobId);

@@ -12,7 +12,7 @@ export function addShellCommand(program: Command, bind: Bind): void {
     .option("-d, --detach", "only hold the GPUs, for ssh and job exec")
     .option(
       "--idle <duration>",
-      "end it after this time without input or output; with -d, without a connection or GPU use (default: 30m)",
+      "end it after this time without CPU use, GPU use, and output or, with -d, a connection (default: 30m)",
     );
   bind<ShellFlags>(addOptions(command, JOB_OPTIONS), (cli, options) => openShell(cli, options));
 }

@@ -100,7 +100,7 @@ export function addRunCommand(program: Command, bind: Bind): void {
         const { openShell } = await import("../job/shell-job.ts");
         return openShell(
           cli,
-          { name: nameOf(words[0] ?? ""), idle: "24d", ...options },
+          { name: nameOf(words[0] ?? ""), ...options },
           defined({ nodeTimeout: options.nodeTimeout }),
           commandLineOf(words),
         );

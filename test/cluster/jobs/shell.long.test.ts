@@ -1,5 +1,7 @@
 // Needs: python
 import { spawn } from "node:child_process";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { cliProgram } from "../../../package/programs.fixture.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
@@ -32,11 +34,34 @@ describe("a shell", () => {
 
   it("ends when it is idle, and gives that reason", async () => {
     const shell = open("shell", "--slots", "1", "--idle", "3s");
-    const why = "nothing was typed or printed for 3s";
+    const why = "no input, output, CPU use or GPU use for 3s";
     expect(await shell.exitCode).toBe(1);
     expect(shell.printed()).toContain(why);
     const [job] = (await mesh.client.jobs()).jobs;
     expect(job).toMatchObject({ name: "shell", state: "failed", reason: expect.stringContaining(why) });
+  });
+
+  const compute = "timeout 12 sh -c 'while :; do :; done'";
+
+  it.each([
+    ["computes silently", compute],
+    ["only prints", "sh -c 'for _ in 1 2 3 4 5 6; do sleep 2; echo; done'"],
+  ])("is not idle while its program %s", async (_, program) => {
+    const shell = open("shell", "--slots", "1", "--idle", "5s");
+    shell.type(`${program}; echo $((6 * 7))`);
+    expect(await shell.exitCode).toBe(1);
+    expect(shell.printed()).toMatch(/\b42\s.*no input, output/s);
+  });
+
+  it("that is detached is not idle while a program computes which ssh has left behind", async () => {
+    await open("shell", "-d", "--slots", "1", "--idle", "5s").exitCode;
+    const id = (await mesh.client.jobs()).jobs[0]?.id ?? 0;
+    await mesh.inState(id, "running");
+    const done = join(mesh.dir, "computed");
+    const commandLine = `{ ${compute}; : >${done}; } </dev/null >/dev/null 2>&1 &`;
+    await mesh.client.exec(id, { commandLine, keepsChildren: true, onOutput: () => Promise.resolve() }).exit;
+    expect(await mesh.client.wait(id)).toMatchObject({ state: "succeeded" });
+    expect(existsSync(done)).toBe(true);
   });
 
   it("ends if the user's shell disappears without a message", async () => {
