@@ -1,4 +1,4 @@
-import { REGISTRY_PASSWORD } from "../model/secrets/secret.ts";
+import { REGISTRY_PASSWORD, type Secret } from "../model/secrets/secret.ts";
 import { volumePasswordsOf, type GivenVolumes } from "./volumes/volumes.ts";
 import type { NativeProperties } from "./schema/job-file-schema.ts";
 
@@ -14,6 +14,7 @@ export interface NormalisedSecret {
    * secret's.
    */
   readonly secret?: string;
+  readonly expand?: true;
 }
 
 export interface NormalisedContainer extends Omit<GivenSettings, "imageSourceRegistry"> {
@@ -23,15 +24,22 @@ export interface NormalisedContainer extends Omit<GivenSettings, "imageSourceReg
 }
 
 export function secretsOf(given: Given): readonly NormalisedSecret[] {
-  return listOf(given).map(({ name, secret, valueSecretReference }) => ({
+  return listOf(given).map(({ name, secret, valueSecretReference, expand }) => ({
     name,
     ...referenceTo(secret, valueSecretReference),
+    ...(expand && { expand }),
   }));
 }
 
 /** The secrets as references to the mesh's secrets. A secret without a reference means the mesh's secret of its own name. */
-export function keptSecrets(secrets: readonly NormalisedSecret[]): readonly { name: string; kept: string }[] {
-  return secrets.map(({ name, secret = name }) => ({ name, kept: secret }));
+export function keptSecrets(
+  secrets: readonly NormalisedSecret[],
+): readonly Extract<Secret, { kept: string }>[] {
+  return secrets.map(({ name, secret = name, expand }) => ({
+    name,
+    kept: secret,
+    ...(expand && { expand }),
+  }));
 }
 
 export function containerOf({ imageSourceRegistry, ...settings }: GivenSettings): NormalisedContainer {

@@ -2,6 +2,7 @@ import { FORMAT } from "../model/format.ts";
 import { jobId, nodeId, session } from "../model/ids.ts";
 import type { Attempt, JobSpec } from "../model/job/job.ts";
 import { ranksOfPart } from "../model/job/ranks.ts";
+import { isCredential, hideVariables, listUsedByPaths } from "../model/secrets/hidden-variables.ts";
 import { namesOfSecrets } from "../model/secrets/secret.ts";
 import type { LaunchRefused, PartLaunch, TaskLaunch } from "./launch-input.ts";
 import { launchPart } from "./launch.ts";
@@ -27,11 +28,17 @@ export interface DryProcess {
  * Shows what would run on these nodes in the job's first attempt. It leaves out what only the nodes know, such as
  * their interfaces, and calls their GPUs `GPU-0` and so on. The ranks that `mpirun` starts follow after it.
  */
-export function dryRun(spec: JobSpec, nodes: readonly DryNode[]): readonly DryProcess[] | LaunchRefused {
+export function dryRun(given: JobSpec, nodes: readonly DryNode[]): readonly DryProcess[] | LaunchRefused {
+  const spec = hideVariables(given, isCredential, () => "");
+  const inPaths = listUsedByPaths(spec);
+  // A path must stay absolute.
+  const secrets = Object.fromEntries(
+    namesOfSecrets(spec).map((name) => [name, inPaths.has(name) ? "/(secret)" : "(secret)"]),
+  );
   const attempt = attemptOn(nodes, spec);
   const launches: PartLaunch[] = [];
   for (const partIndex of nodes.keys()) {
-    const launch = launchPart({ job: jobId(1), spec, attempt, partIndex, paths: PATHS });
+    const launch = launchPart({ job: jobId(1), spec, secrets, attempt, partIndex, paths: PATHS });
     if (launch.kind === "refused") return launch;
     launches.push(launch);
   }
@@ -46,8 +53,7 @@ export function dryRun(spec: JobSpec, nodes: readonly DryNode[]): readonly DryPr
       return task.label === "mpirun" ? [own, ...ranksUnder(own, spec, launches, nodes)] : [own];
     }),
   );
-  const secrets = Object.fromEntries(namesOfSecrets(spec).map((name) => [name, "(secret)"]));
-  return [...first, ...tasks].map((one) => ({ ...one, environment: { ...one.environment, ...secrets } }));
+  return [...first, ...tasks];
 }
 
 const PATHS = {

@@ -150,7 +150,10 @@ function assemble(
   }
 
   const folders = { ...directories, ...previous };
-  const length = Object.values({ ...user, ...folders }).reduce((sum, text) => sum + text.length, 0);
+  // Literal secrets cannot grow, and hold a whole batch script.
+  const fixed = new Set(spec.secrets?.filter((one) => !one.expand).map(({ name }) => name));
+  const counted = Object.entries({ ...user, ...folders }).filter(([name]) => !fixed.has(name));
+  const length = counted.reduce((sum, [, text]) => sum + text.length, 0);
   if (length > VARIABLES_LENGTH_MAX) {
     const reason = `environmentVariables and directories expand to ${length} characters in total`;
     return { kind: "refused", reason: `${reason}: the limit is ${VARIABLES_LENGTH_MAX}` };

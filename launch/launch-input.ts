@@ -7,6 +7,8 @@ import type { RdmaLink } from "./rdma.ts";
 export interface LaunchInput {
   readonly job: JobId;
   readonly spec: JobSpec;
+  /** The values of the job's secrets. No path of the launch depends on them, see `revealForPaths`. */
+  readonly secrets?: Readonly<Record<string, string>>;
   readonly attempt: Attempt;
   /** As in `Attempt`, of the one in `previousDir`. */
   readonly previousStartsInAttemptFolder?: boolean;
@@ -86,6 +88,8 @@ export interface PartLaunch {
   readonly environment: Readonly<Record<string, string>>;
   /** The variables in whose values `$` is plain text. */
   readonly literals: readonly string[];
+  /** The variables whose values are the job's secrets. */
+  readonly hidden: readonly string[];
   /** Words in front of every command, which adapt its environment to the node's files; empty if variables suffice. */
   readonly activation: readonly string[];
   /** Folders to create before the start, with their parents, in this order. */

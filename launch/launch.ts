@@ -1,5 +1,7 @@
 import { isUnderMpirun, rankCount, ranksOfPart, tasksOfPart } from "../model/job/ranks.ts";
 import { usesFramework } from "../model/job/toolkit.ts";
+import { withHiddenValues } from "../model/secrets/hidden-variables.ts";
+import { namesOfSecrets } from "../model/secrets/secret.ts";
 import { nodeEnvironment } from "./environment.ts";
 import type { NodeEnvironment } from "./environment.ts";
 import { gpuNumberWords } from "./gpu.ts";
@@ -29,7 +31,8 @@ export type LaunchResult = PartLaunch | LaunchRefused;
  * gives a refusal with its reason.
  */
 export function launchPart(given: LaunchInput): LaunchResult {
-  const placed = { ...given, attempt: onItsNetwork(given.attempt) };
+  const spec = withHiddenValues(given.spec, given.secrets ?? {});
+  const placed = { ...given, spec, attempt: onItsNetwork(given.attempt) };
   const node = withHangVariables(placed, nodeEnvironment(placed));
   if (node.kind === "refused") return node;
   const { toolkit, prelude, check } = planResumption(placed, node.checkpoint);
@@ -59,6 +62,7 @@ export function launchPart(given: LaunchInput): LaunchResult {
     ports: portsOf(input),
     environment: node.environment,
     literals: input.spec.environment.flatMap(({ name, literal }) => (literal ? name : [])),
+    hidden: namesOfSecrets(spec),
     activation: [
       ...activationWords(input.spec),
       ...exclusionWords(input.spec),

@@ -1,4 +1,5 @@
 import type { Attempt, JobSpec } from "../model/job/job.ts";
+import { listVariableNames } from "../model/secrets/hidden-variables.ts";
 import { isOnLoopback } from "./gang.ts";
 
 /** A job that sets one of these variables has chosen its network. */
@@ -13,10 +14,11 @@ const CHOICES: ReadonlySet<string> = new Set([
  * The choices that a job of several machines leaves to gpumesh: the subnet with the RDMA ports, or only the ports if it
  * names a network itself.
  */
-export function networkNeed({ environment }: JobSpec, attempt: Attempt): "all" | "rdma" | "none" {
+export function networkNeed(spec: JobSpec, attempt: Attempt): "all" | "rdma" | "none" {
   if (attempt.parts.length < 2 || isOnLoopback(attempt)) return "none";
-  if (!environment.some(({ name }) => CHOICES.has(name))) return "all";
-  return environment.some(({ name }) => name === "NCCL_IB_HCA") ? "none" : "rdma";
+  const names = listVariableNames(spec);
+  if (!names.some((name) => CHOICES.has(name))) return "all";
+  return names.includes("NCCL_IB_HCA") ? "none" : "rdma";
 }
 
 const LAUNCHER =

@@ -198,10 +198,10 @@ export interface CommandSpec {
   /** Unique in the part, such as `task-0`: `[a-z0-9][a-z0-9-]*`, at most 128 characters. */
   readonly name: string;
   readonly argv: readonly string[];
-  /** The whole environment of the command, except its secrets and GPUMESH_ATTEMPT_TOKEN, which are added. */
+  /** The whole environment, except GPUMESH_ATTEMPT_TOKEN. It is written to no disk if the system has a tmpfs. */
   readonly env: Readonly<Record<string, string>>;
-  /** Variables whose values are passed on unchanged, and written to no disk if the system has a tmpfs. */
-  readonly secrets?: Readonly<Record<string, string>>;
+  /** The variables of `env` that stay off all command lines, even if a shell would change their values. */
+  readonly hidden?: readonly string[];
   /** In a container, these count as variables of the image: `env` overrides them, and may refer to them. */
   readonly imageEnv?: Readonly<Record<string, string>>;
   /** The variables of `env` that refer to none of the image. */
@@ -336,12 +336,11 @@ export function checkCommand(command: CommandSpec): void {
   for (const path of [command.cwd, command.stdoutPath, command.stderrPath]) {
     if (!path.startsWith("/")) refuse(`${JSON.stringify(path)} is not an absolute path`);
   }
-  const variables = { ...command.env, ...command.secrets };
-  for (const name of Object.keys(variables)) {
+  for (const name of Object.keys(command.env)) {
     if (name === "" || name.includes("="))
       refuse(`${JSON.stringify(name)} is not a valid environment variable name`);
   }
-  const strings = [...command.argv, ...Object.entries(variables).flat(), command.cwd];
+  const strings = [...command.argv, ...Object.entries(command.env).flat(), command.cwd];
   if ([...strings, command.stdoutPath, command.stderrPath].some((text) => text.includes("\0"))) {
     refuse("there is a NUL character in its arguments, environment or paths");
   }

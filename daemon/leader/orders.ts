@@ -7,6 +7,7 @@ import type { JobId, NodeId, Session } from "../../model/ids.ts";
 import { LAST_WORD_MS, savesItsWork, stopGraceMs } from "../../model/job/time-limits.ts";
 import { withPoolVolumes } from "../../model/job/volume.ts";
 import { copyReserveMs, endOf } from "../../model/node/notice.ts";
+import { revealForPaths } from "../../model/secrets/hidden-variables.ts";
 import { withoutSealed } from "../../model/secrets/secret.ts";
 import { isGone } from "../../state/finish.ts";
 import type { StateView } from "../../state/state-view.ts";
@@ -84,15 +85,14 @@ function orderFor(
       if (progress.kind !== "assigned") return null;
       return {
         key: `prepare ${name}`,
-        message: () => ({
-          prepare: {
-            term,
-            jobId: job.id,
-            specJson: JSON.stringify(withoutSealed(locatedSpec(view, ofNodes.spec))),
-            attemptJson: JSON.stringify(attempt),
-            secrets: secretsOfJob(view, ofNodes),
-          },
-        }),
+        message: () => {
+          const secrets = secretsOfJob(view, ofNodes);
+          const spec = revealForPaths(locatedSpec(view, ofNodes.spec), secrets?.values ?? {});
+          const specJson = JSON.stringify(withoutSealed(spec));
+          return {
+            prepare: { term, jobId: job.id, specJson, attemptJson: JSON.stringify(attempt), secrets },
+          };
+        },
       };
     case "running":
       // A part whose tasks have exited may still have servers, which resume only by an order.

@@ -101,6 +101,7 @@ function beginFrozen(): { readonly state: FrozenState; readonly restoration: Res
   return { state, restoration: state.restore() };
 }
 
-function isOfFrozenMesh({ mesh }: Pick<StateView, "mesh">): boolean {
+/** True until all daemons of the last release are upgraded. */
+export function isOfFrozenMesh({ mesh }: Pick<StateView, "mesh">): boolean {
   return mesh !== null && isFrozen(mesh);
 }

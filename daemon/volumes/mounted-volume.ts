@@ -230,8 +230,7 @@ export class MountedVolume {
     await executor.start(part, {
       name,
       argv: ["/bin/sh", "-c", SCRIPT, "sh", place.file, this.#pidFile, log, ...argv],
-      env: { PATH: adminPath, HOME: place.cache, ...proxies() },
-      secrets: { ...secrets, GPUMESH_VOLUME_FILE: file },
+      env: { PATH: adminPath, HOME: place.cache, ...proxies(), ...secrets, GPUMESH_VOLUME_FILE: file },
       cwd: "/",
       stdoutPath: log,
       stderrPath: log,

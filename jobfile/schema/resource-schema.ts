@@ -18,10 +18,14 @@ import {
 
 const resourceId = record({ id: filledText("a resource id, or only its last segment") });
 
+/** GPUMESH_URL, GPUMESH_TOKEN and GPUMESH_CA_FILE are the settings of a client, which a job may run. */
 export const environmentName = z
   .string(environmentNameMessage())
   .max(256, environmentNameMessage())
-  .regex(/^(?!GPUMESH_|AZ_BATCH|CUDA_VISIBLE_DEVICES$)[A-Za-z_][A-Za-z0-9_]*$/, environmentNameMessage());
+  .regex(
+    /^(?!GPUMESH_(?!(?:URL|TOKEN|CA_FILE)$)|AZ_BATCH|CUDA_VISIBLE_DEVICES$)[A-Za-z_][A-Za-z0-9_]*$/,
+    environmentNameMessage(),
+  );
 
 function environmentNameMessage(): string {
   return (
@@ -57,16 +61,26 @@ const secret = {
   valueSecretReference: keyVaultSecret.optional(),
 };
 export const secretList = list(record(secret));
+const expand = z
+  .boolean("true or false")
+  .describe("If true, `$NAME` in the value is expanded, as in a variable of `env`. Default: false.")
+  .optional();
 export const nativeSecrets = z.union(
   [
     list(
       z.union(
-        [record({ ...secret, ...secretByName }), environmentName],
+        [record({ ...secret, ...secretByName, expand }), environmentName],
         "a variable's name, or {name, value}",
       ),
     ),
     z
-      .record(environmentName, z.union([value, z.null(), record(secretByName)], "text, nothing, or {secret}"))
+      .record(
+        environmentName,
+        z.union(
+          [value, z.null(), record({ ...secretByName, value: secret.value, expand })],
+          "text, nothing, or {secret}",
+        ),
+      )
       .refine((map) => Object.keys(map).length <= VARIABLES_MAX, `at most ${VARIABLES_MAX} secrets`),
   ],
   "a list of names or of {name, value}, or a map of names to values",

@@ -2,6 +2,7 @@ import { defined, given } from "../defined.ts";
 import type { JobId, PoolId } from "../ids.ts";
 import { isConfinedName } from "../users/confinement-by-name.ts";
 import type { KnownUsers } from "../users/principal.ts";
+import type { Secret } from "../secrets/secret.ts";
 import { listReplacedSecrets } from "./batch-variables.ts";
 import { isForInputs } from "./job-array.ts";
 import type { Dependency, JobRecord, JobSummary, JobSpec, NamedValue, Priority } from "./job.ts";
@@ -35,6 +36,8 @@ export interface JobUpdate {
   readonly begin?: number;
   /** Each replaces the variable or secret of its name. */
   readonly env?: readonly NamedValue[];
+  /** The same for hidden values. */
+  readonly secrets?: readonly Secret[];
   /** The names of variables and secrets that go, before `env` is set. */
   readonly unset?: readonly string[];
   /** Replaces all dependencies, except those on the sources of inputs. */
@@ -48,11 +51,11 @@ export function forStarted(update: JobUpdate): JobUpdate {
 }
 
 export function updatedSpec(spec: JobSpec, update: JobUpdate = {}): JobSpec {
-  const { env, unset, after, ...plain } = update;
+  const { env, secrets, unset, after, ...plain } = update;
   const { maxRunSeconds, ...updated } = {
     ...spec,
     ...plain,
-    ...((env ?? unset) && changeVariables(spec, env, unset)),
+    ...((env ?? secrets ?? unset) && changeVariables(spec, update)),
     ...(after && {
       after: [...after, ...(spec.after ?? []).filter((one) => isForInputs(spec, one))],
     }),
@@ -70,18 +73,21 @@ export function updatedSpec(spec: JobSpec, update: JobUpdate = {}): JobSpec {
 
 function changeVariables(
   { environment, secrets }: JobSpec,
-  env: readonly NamedValue[] = [],
-  unset: readonly string[] = [],
+  { env = [], secrets: hidden = [], unset = [] }: JobUpdate,
 ): Pick<JobSpec, "environment" | "secrets"> {
-  const kept = environment.filter(({ name }) => !unset.includes(name));
+  const gone = new Set([...unset, ...hidden.map(({ name }) => name)]);
+  const kept = environment.filter(({ name }) => !gone.has(name));
   const byName = new Map([...kept, ...env].map((one) => [one.name, one]));
   const replaced = new Set([
     ...env.flatMap(({ name, value }) => listReplacedSecrets(name, value)),
     ...unset.flatMap((name) => listReplacedSecrets(name)),
+    // The value is sealed. If it has references, it counts as an addition.
+    ...hidden.flatMap(({ name, expand }) => (expand ? name : listReplacedSecrets(name))),
   ]);
+  const others = secrets?.filter(({ name }) => !replaced.has(name));
   return {
     environment: [...byName.values()],
-    ...defined({ secrets: secrets?.filter(({ name }) => !replaced.has(name)) }),
+    ...defined({ secrets: hidden.length === 0 ? others : [...(others ?? []), ...hidden] }),
   };
 }
 

@@ -122,8 +122,9 @@ const namedValue: z.ZodType<NamedValue> = z.object({
 
 const [sealed, kept] = [z.object({ sealed: text }), z.object({ kept: text })];
 const secretValue: z.ZodType<SecretValue> = z.union([sealed, kept]);
+const secretVariable = { name: text, expand: z.literal(true).exactOptional() };
 const secrets: z.ZodType<readonly Secret[]> = z
-  .array(z.union([sealed.extend({ name: text }), kept.extend({ name: text })]))
+  .array(z.union([sealed.extend(secretVariable), kept.extend(secretVariable)]))
   .max(LIST_ENTRIES_MAX);
 
 const codes = z.array(z.int()).max(LIST_ENTRIES_MAX);

@@ -38,9 +38,16 @@ export function withPoolEnvironment(spec: JobSpec, { env }: JobSettings = {}): J
   // The programs of an active environment stay first.
   if (path !== undefined && spec.pythonEnvironment !== undefined)
     values.set("PATH", `${spec.pythonEnvironment.prefix}/bin:${path}`);
-  for (const own of spec.environment) values.set(own.name, overlay(own, values.get(own.name)));
-  const literals = new Map(spec.environment.filter(({ literal }) => literal).map((one) => [one.name, one]));
-  return { ...spec, environment: [...values].map(([name, value]) => literals.get(name) ?? { name, value }) };
+  const ofPool = [...values].map(([name, value]) => ({ name, value }));
+  return { ...spec, environment: layOver(ofPool, spec.environment) };
+}
+
+/** One list of both. The upper variables win, and `$NAME` in their value of NAME means the lower one's. */
+export function layOver(lower: readonly NamedValue[], upper: readonly NamedValue[]): readonly NamedValue[] {
+  const all = new Map(lower.map((one) => [one.name, one]));
+  for (const one of upper)
+    all.set(one.name, one.literal ? one : { name: one.name, value: overlay(one, all.get(one.name)?.value) });
+  return [...all.values()];
 }
 
 function overlay({ name, value }: NamedValue, below: string | undefined): string {

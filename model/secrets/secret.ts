@@ -2,7 +2,11 @@ import type { JobSpec } from "../job/job.ts";
 import type { Volume } from "../job/volume.ts";
 
 /** A variable of commands whose value only the leader can read. The leader sends it to the nodes that run the commands. */
-export type Secret = { readonly name: string } & SecretValue;
+export type Secret = {
+  readonly name: string;
+  /** The node expands `$NAME` in the value, as in a plain variable. Other values are literal. */
+  readonly expand?: true;
+} & SecretValue;
 
 export type SealedSecret = Extract<Secret, { readonly sealed: string }>;
 
@@ -60,10 +64,15 @@ export function withValues(spec: JobSpec, valueOf: (secret: Secret) => SecretVal
     volume.password === undefined
       ? volume
       : { ...volume, password: valueOf({ name: volumeSecretName(volume), ...volume.password }) };
+  const withValue = (secret: Secret): Secret => ({
+    name: secret.name,
+    ...valueOf(secret),
+    ...(secret.expand && { expand: true }),
+  });
   const password = login && valueOf({ name: REGISTRY_PASSWORD, ...login.password });
   return {
     ...spec,
-    ...(secrets && { secrets: secrets.map((secret) => ({ name: secret.name, ...valueOf(secret) })) }),
+    ...(secrets && { secrets: secrets.map(withValue) }),
     ...(login && password && { container: { ...container, login: { ...login, password } } }),
     ...(volumes && { volumes: volumes.map(withPassword) }),
     ...(resumeBucket && { resumeBucket: withPassword(resumeBucket) }),

@@ -72,6 +72,11 @@ interface JobVariable__Output {
    * A `$` in the value names no variable.
    */
   'literal': (boolean);
+  /**
+   * Makes it a secret. It also becomes one if it replaces a secret, or if its name looks like a credential.
+   */
+  'hidden'?: (boolean);
+  '_hidden'?: "hidden";
 }
 interface VariableChanges__Output {
   /**
@@ -2784,6 +2789,7 @@ interface JobUpdate {
     readonly name: string;
     readonly value: string;
     readonly literal?: boolean;
+    readonly hidden?: boolean;
   }[];
   /** The names of variables and secrets to remove. */
   readonly unset?: readonly string[];
@@ -3418,11 +3424,15 @@ interface RerunOptions {
   readonly failed?: boolean;
   /** Properties of a job file, each as after `--set`: `time=2h`. */
   readonly set?: readonly string[];
-  /** Each replaces the job's variable or secret of its name. With `literal`, a `$` in the value names no variable. */
+  /**
+   * Each replaces the job's variable or secret of its name. With `literal`, a `$` in the value names no variable.
+   * It is a secret with `hidden`, in place of a secret, or with a credential's name.
+   */
   readonly env?: readonly {
     readonly name: string;
     readonly value: string;
     readonly literal?: boolean;
+    readonly hidden?: boolean;
   }[];
   /** A shell command line that replaces the job's command. */
   readonly command?: string;

@@ -11,7 +11,9 @@ export interface Call {
   readonly words: readonly string[];
   readonly cwd: string;
   readonly environment: Variables;
-  /** The job's commands start on this node with gpumesh's settings, and with the secrets over them. */
+  /** The job's commands start on this node with these variables. */
+  readonly base: Variables;
+  /** The same without the secrets, which hold the submitter's variables. */
   readonly settings: Variables;
   readonly secrets: Variables;
   readonly allocation: Allocation;
@@ -25,7 +27,12 @@ export function readCall(part: PartRunner, id: string, request: string): Call {
     const at = entry.indexOf("=");
     return at < 1 ? [] : [[entry.slice(0, at), entry.slice(at + 1)] as const];
   });
-  const ofPart = { settings: part.environment, secrets: part.secrets.values, allocation: allocationOf(part) };
+  const ofPart = {
+    base: part.wholeEnvironment,
+    settings: part.environment,
+    secrets: part.secrets.values,
+    allocation: allocationOf(part),
+  };
   return { id, command, words, cwd, environment: Object.fromEntries(variables), ...ofPart };
 }
 

@@ -36,10 +36,9 @@ export function printCode(text: string, target = "&1"): string {
  * @returns shell code, and words to put before the command for what a shell cannot export, such as bash's functions
  */
 export function carryVariables(
-  { settings, secrets }: Call,
+  { base }: Call,
   wanted: Variables,
 ): { readonly code: string; readonly prefix: string } {
-  const base = { ...settings, ...secrets };
   const gone = Object.keys(base).filter((name) => !Object.hasOwn(wanted, name) && !OF_NODE.test(name));
   const changed = Object.keys(wanted).filter((name) => wanted[name] !== base[name] && !OF_NODE.test(name));
   const word = (name: string): string => quote(`${name}=${wanted[name]}`);

@@ -95,9 +95,9 @@ function whyFixed(
   state: State,
   id: JobId,
   { jobs, array, sweep }: Target,
-  { pool, begin, env, unset, after }: JobUpdate,
+  { pool, begin, env, secrets, unset, after }: JobUpdate,
 ): string | null {
-  const isOfContent = (env ?? unset ?? after) !== undefined;
+  const isOfContent = (env ?? secrets ?? unset ?? after) !== undefined;
   if (isOfContent && state.sweeps.has(id))
     return `the variables and dependencies of sweep ${id} are in its file, and cannot change`;
   if (isOfContent && array === undefined && !jobs.some((job) => job.state.kind === "queued"))

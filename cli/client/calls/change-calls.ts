@@ -15,7 +15,12 @@ export interface JobUpdate {
   /** How many tasks of an array, or trials of a sweep, may run at one time; `none` lifts the limit of an array. */
   readonly atOnce?: string | number;
   /** For queued jobs, as the next two. Each replaces the variable or secret of its name. */
-  readonly env?: readonly { readonly name: string; readonly value: string; readonly literal?: boolean }[];
+  readonly env?: readonly {
+    readonly name: string;
+    readonly value: string;
+    readonly literal?: boolean;
+    readonly hidden?: boolean;
+  }[];
   /** The names of variables and secrets to remove. */
   readonly unset?: readonly string[];
   /** Replaces the dependencies: `12`, `afternotok:13`. */

@@ -50,8 +50,16 @@ export interface RerunOptions {
   readonly failed?: boolean;
   /** Properties of a job file, each as after `--set`: `time=2h`. */
   readonly set?: readonly string[];
-  /** Each replaces the job's variable or secret of its name. With `literal`, a `$` in the value names no variable. */
-  readonly env?: readonly { readonly name: string; readonly value: string; readonly literal?: boolean }[];
+  /**
+   * Each replaces the job's variable or secret of its name. With `literal`, a `$` in the value names no variable.
+   * It is a secret with `hidden`, in place of a secret, or with a credential's name.
+   */
+  readonly env?: readonly {
+    readonly name: string;
+    readonly value: string;
+    readonly literal?: boolean;
+    readonly hidden?: boolean;
+  }[];
   /** A shell command line that replaces the job's command. */
   readonly command?: string;
 }

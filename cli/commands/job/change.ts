@@ -4,7 +4,8 @@ import { defined } from "../../../model/defined.ts";
 import { note, type Bind } from "../../cli.ts";
 import type { JobUpdate, Mesh } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
-import { another, variablesOfOptions, withCallerValues } from "../submit/common-options.ts";
+import { another } from "../submit/common-options.ts";
+import { readChangedVariables } from "./changed-variables.ts";
 import { addChoice, answerForJobs, type ChoiceFlags } from "./choice/chosen-jobs.ts";
 import { findJobOrSweep } from "./choice/job-words.ts";
 
@@ -34,7 +35,7 @@ function addUpdateCommand(group: Command, bind: Bind): void {
     )
     .option(
       "--env <NAME=VALUE>",
-      "set a variable of your queued jobs, or NAME alone for your value; may be repeated",
+      "set a variable of your queued jobs, or NAME alone for your value, hidden; may be repeated",
       another,
     )
     .option("--unset-env <NAME>", "remove a variable or secret of your queued jobs; may be repeated", another)
@@ -45,7 +46,7 @@ function addUpdateCommand(group: Command, bind: Bind): void {
     );
   bind<ChoiceFlags & UpdateFlags>(addChoice(command), async (cli, options, words) => {
     const { priority, time, name, pool, begin, atOnce, unsetEnv: unset, after } = options;
-    const env = options.env && variablesOfOptions(withCallerValues(cli, { env: options.env }));
+    const env = options.env && readChangedVariables(cli, options.env);
     const update = defined({ priority, time, name, pool, begin, atOnce, env, unset, after });
     if (Object.keys(update).length === 0)
       throw new CliError(

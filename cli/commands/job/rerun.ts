@@ -9,9 +9,10 @@ import { hasEnded } from "../../client/has-ended.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { fillPlaceholders } from "../map/placeholders.ts";
 import { commandLineOf } from "../submit/command-line.ts";
-import { another, variablesOfOptions, withCallerValues } from "../submit/common-options.ts";
+import { another } from "../submit/common-options.ts";
 import { noteWarnings, printFaults } from "../submit/print-faults.ts";
 import { leaveRunning } from "../submit/leave-running.ts";
+import { readChangedVariables } from "./changed-variables.ts";
 import { checkOneJob, jobNamed } from "./choice/job-words.ts";
 import { jobName } from "./describe-job.ts";
 
@@ -38,7 +39,7 @@ export function addRerunCommand(group: Command, bind: Bind): void {
     .argument("[command...]", "after --: a new command, as its words or one shell command line")
     .option(
       "--env <NAME=VALUE>",
-      "change an environment variable, or NAME alone for your value; may be repeated",
+      "change an environment variable, or NAME alone for your value, hidden; may be repeated",
       another,
     )
     .option("--set <property=value>", "change a property of a job file: time=2h; may be repeated", another)
@@ -67,7 +68,7 @@ export function addRerunCommand(group: Command, bind: Bind): void {
         `give one job, and a new command after --: gpumesh job rerun ${word} -- COMMAND`,
         EXIT.usage,
       );
-    const env = variablesOfOptions(withCallerValues(cli, options));
+    const env = readChangedVariables(cli, options.env);
     return withMesh(cli, options, async (mesh) => {
       const id = await jobNamed(mesh, word);
       const newCommand = words.length > 0 && { command: await joinCommand(mesh, id, words) };

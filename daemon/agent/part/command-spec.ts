@@ -1,10 +1,9 @@
 import type { PartLaunch, TaskLaunch } from "../../../launch/launch.ts";
 import type { CommandSpec } from "../../executor/executor.ts";
 import { outputFilesOf, type PartPlan } from "./part-plan.ts";
-import type { PartSecrets } from "./part-secrets.ts";
 import { withoutAbsentOutputs } from "./previous-outputs.ts";
 import { findAccount } from "../../executor/run-as.ts";
-import { IMAGE_STARTUP, readStartupEnvironment } from "./image-startup.ts";
+import { readStartupEnvironment } from "./image-startup.ts";
 
 export type Command = Pick<TaskLaunch, "name" | "argv" | "environment">;
 
@@ -13,7 +12,6 @@ export async function toCommandSpec(
   { name, argv, environment }: Command,
   jobLaunch: PartLaunch,
   { launch, handle, setup, owner }: PartPlan,
-  secrets: PartSecrets,
 ): Promise<CommandSpec> {
   const user = findAccount(setup.user)?.name;
   const imageEnv = setup.container && (await readStartupEnvironment(handle.dir, owner));
@@ -26,8 +24,7 @@ export async function toCommandSpec(
     },
     ...(imageEnv && { imageEnv }),
     literals: jobLaunch.literals,
-    // That command writes its environment to the disk.
-    secrets: name === IMAGE_STARTUP ? {} : secrets.values,
+    hidden: jobLaunch.hidden,
     cwd: jobLaunch.workingDirectory,
     ...outputFilesOf(launch, handle.dir, name),
   };

@@ -4,10 +4,16 @@ import type { CommandExit, PartHandle } from "../../executor/executor.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import type { CommandLog } from "../../artifacts/logs/output-file.ts";
 import { notSaved, reportedExit } from "./command-exit.ts";
-import { toCommandSpec } from "./command-spec.ts";
+import { toCommandSpec, type Command } from "./command-spec.ts";
 import type { PartContext } from "./part-context.ts";
 import { PartExits } from "./part-exits.ts";
-import { isUserCommand, outputFilesOf, type OutputFiles, type PartPlan } from "./part-plan.ts";
+import {
+  isUserCommand,
+  outputFilesOf,
+  type OutputFiles,
+  type PartPlan,
+  type Surroundings,
+} from "./part-plan.ts";
 import type { PartSecrets } from "./part-secrets.ts";
 import { withAdvice } from "./exit-advice.ts";
 import { countFailedItems } from "./map/item-list.ts";
@@ -29,11 +35,10 @@ export class PartCommands {
   readonly exits: PartExits;
   readonly #context: PartCommandsOptions["context"];
   readonly #handle: PartHandle;
-  readonly #plan: PartPlan;
+  #plan: PartPlan;
   readonly #secrets: PartSecrets;
   readonly #onExit: PartCommandsOptions["onExit"];
   readonly #spec: JobSpec;
-  #launch: LaunchResult;
   /** Commands that this daemon or an earlier one has started. */
   readonly #started = new Set<string>();
   /** As the executor has given them. */
@@ -44,21 +49,27 @@ export class PartCommands {
     this.#context = context;
     this.#handle = plan.handle;
     this.#plan = plan;
-    this.#launch = plan.jobLaunch;
     this.#secrets = secrets;
     this.#onExit = onExit;
     this.#spec = entry.spec;
     this.exits = new PartExits(entry, this.#tasks);
   }
 
-  /** With the paths that the job sees. */
+  /** With the paths that the job sees, and without its secrets. */
   get launch(): LaunchResult {
-    return this.#launch;
+    return this.#plan.jobLaunch;
   }
 
-  /** Sets with what the next commands start. */
-  set launch(launch: LaunchResult) {
-    this.#launch = launch;
+  /** The same with its secrets, from which commands start. Throws while these are not known. */
+  get wholeLaunch(): PartLaunch {
+    const { jobLaunch } = this.#plan.withSecrets(this.#secrets.values);
+    if (jobLaunch.kind === "refused") throw new Error(jobLaunch.reason);
+    return jobLaunch;
+  }
+
+  /** The next commands start by this plan. */
+  replan(plan: PartPlan): void {
+    this.#plan = plan;
   }
 
   get started(): ReadonlySet<string> {
@@ -74,30 +85,22 @@ export class PartCommands {
     return this.#tasks.find((task) => task.name === name);
   }
 
-  async run(
-    name: string,
-    argv: readonly string[],
-    environment: Readonly<Record<string, string>>,
-    launch: PartLaunch,
-    hidden: Readonly<Record<string, string>> = {},
-  ): Promise<void> {
-    const command = await toCommandSpec({ name, argv, environment }, launch, this.#plan, this.#secrets);
-    await this.#context.executor.start(this.#handle, {
-      ...command,
-      secrets: { ...command.secrets, ...hidden },
-    });
-    this.watch(name);
+  async runTask(name: string): Promise<void> {
+    const launch = this.wholeLaunch;
+    const task = launch.tasks.find((one) => one.name === name);
+    if (task === undefined) throw new Error(`attempt ${this.#handle.id} has no task ${name}`);
+    await this.#run(task, launch);
   }
 
   /** Runs a shell line. It may export tokens, so it stays out of the arguments, which all users of the node can read. */
-  async runLine(
-    name: string,
-    line: string,
-    environment: Readonly<Record<string, string>>,
-    launch: PartLaunch,
-  ): Promise<void> {
+  async runLine(name: string, line: string, { task, environment: added }: Surroundings): Promise<void> {
+    const launch = this.wholeLaunch;
+    const { environment } = launch.tasks.find((one) => one.name === task) ?? launch;
     const argv = ["/bin/sh", "-c", 'eval "unset GPUMESH_LINE; $GPUMESH_LINE"'];
-    await this.run(name, argv, environment, launch, { GPUMESH_LINE: line });
+    await this.#run(
+      { name, argv, environment: { ...environment, ...added, GPUMESH_LINE: line } },
+      { ...launch, literals: [...launch.literals, "GPUMESH_LINE"] },
+    );
   }
 
   /** Waits for the end of a command that has started. */
@@ -143,7 +146,7 @@ export class PartCommands {
    */
   log(command: string, isOver: boolean): CommandLog | null {
     const hasEnded = this.exits.has(command);
-    const isSetup = this.#launch.kind === "launch" && this.#launch.setup?.name === command;
+    const isSetup = this.launch.kind === "launch" && this.launch.setup?.name === command;
     if (this.task(command) === undefined && !this.#started.has(command) && !hasEnded && !isSetup) return null;
     const name = `${this.#handle.id}/${command}`;
     return { ...this.#outputFiles(command), name, owner: this.#plan.owner, ended: hasEnded || isOver };
@@ -173,8 +176,13 @@ export class PartCommands {
     return classifySavers(exits);
   }
 
+  async #run(command: Command, launch: PartLaunch): Promise<void> {
+    await this.#context.executor.start(this.#handle, await toCommandSpec(command, launch, this.#plan));
+    this.watch(command.name);
+  }
+
   get #tasks(): readonly TaskLaunch[] {
-    return this.#launch.kind === "launch" ? this.#launch.tasks : [];
+    return this.launch.kind === "launch" ? this.launch.tasks : [];
   }
 
   async #reported(name: string, exit: CommandExit): Promise<ReportedExit> {

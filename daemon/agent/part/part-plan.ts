@@ -19,6 +19,7 @@ import { isLabel } from "../../../launch/nccl-interface.ts";
 import type { NetworkInterface } from "../../../model/node/inventory.ts";
 import { interfacesOf, reachable } from "../../hardware/host.ts";
 import { absolutePath, isGrafted, placeOfData } from "../../../launch/data-places.ts";
+import { memoize } from "../../../model/memoize.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
 import {
   FIRST_PART_FOLDER,
@@ -48,6 +49,10 @@ export interface PartPlan extends Omit<StablePaths, "view"> {
   readonly setup: PartSetup;
   /** With the daemon's own paths. */
   readonly launch: LaunchResult;
+  /** The launches from which commands start, given the values of the job's secrets. The plan's own lack those variables. */
+  readonly withSecrets: (
+    values: Readonly<Record<string, string>>,
+  ) => Pick<StablePaths, "jobLaunch" | "setupLaunch">;
   /** The checkpoint directory by the daemon's own path; null if none is replicated. */
   readonly checkpointDir: string | null;
   /** The name of TMPDIR in the attempt's folder. */
@@ -183,12 +188,21 @@ export function planPart(
   const outputs = partIndex === 0 ? spec.outputDirectories.map(({ id }) => id) : [];
   const checkpoint = launch.kind === "launch" ? launch.checkpoint : null;
   const checkpointDir = checkpoint?.kind === "replicated" ? checkpoint.path : null;
+  const warn = (planned: StablePaths): StablePaths => ({
+    ...planned,
+    jobLaunch: withWarning(planned.jobLaunch, partIndex === 0 ? attempt.notShared : undefined),
+  });
+  const withSecrets = memoize((secrets: Readonly<Record<string, string>>): StablePaths => {
+    if (launch.kind === "refused" || !spec.secrets?.length) return warn(stable);
+    const whole = { ...input, secrets };
+    return warn(planStablePaths(whole, launchPart(whole), root, firstDir));
+  });
   return {
     handle,
     setup,
     launch,
-    ...stable,
-    jobLaunch: withWarning(stable.jobLaunch, partIndex === 0 ? attempt.notShared : undefined),
+    ...warn(stable),
+    withSecrets,
     checkpointDir,
     tmpName: tmpFolderName(entry),
     commonDir: view?.mounts.find(({ source }) => source === dir)?.target ?? shortAttemptDir,

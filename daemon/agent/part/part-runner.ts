@@ -8,7 +8,6 @@ import type { PartReport } from "../../../model/job/part-report.ts";
 import { gpuPartOf, type GpuPart } from "../../../model/job/gpu-part.ts";
 import type { GangInterface } from "../../../model/node/network-survey.ts";
 import type { ReportedExit, Part } from "../../../model/job/job.ts";
-import type { PartLaunch, TaskLaunch } from "../../../launch/launch.ts";
 import { REMOTE_FOLDER_NAME, STOP_FILE_NAME } from "../../../launch/layout.ts";
 import { onItsNetwork } from "../../../launch/gang.ts";
 import { partOfHost } from "../../../launch/mpi.ts";
@@ -149,6 +148,11 @@ export class PartRunner implements GpuHolder {
     return launch.kind === "refused" ? {} : launch.environment;
   }
 
+  /** The same with the secrets. Throws while these are not known. */
+  get wholeEnvironment(): Readonly<Record<string, string>> {
+    return this.#commands.wholeLaunch.environment;
+  }
+
   /** Its ranks go on when the node's lease ends, and the job waits until the node is back or proven dead. */
   get isNeverFenced(): boolean {
     return this.#entry.attempt.onNodeLost === "wait" && this.#entry.kind !== "assigned";
@@ -235,7 +239,7 @@ export class PartRunner implements GpuHolder {
     return this.#operations.run(async () => {
       if (this.#entry.kind !== "assigned") return;
       this.#entry = { ...this.#entry, attempt: { ...this.#entry.attempt, interfaces } };
-      this.#commands.launch = planPart(this.#context, this.#entry).jobLaunch;
+      this.#commands.replan(planPart(this.#context, this.#entry));
     });
   }
 
@@ -271,7 +275,7 @@ export class PartRunner implements GpuHolder {
       await this.#context.executor.setDeadline(this.#handle, deadlineMs);
       if (!this.secrets.areKnown) return;
       await this.#preparation.resume(this.#entry, this.#ending.signal);
-      for (const task of launch.tasks) if (this.isEnding || !(await this.#startTask(task, launch))) return;
+      for (const { name } of launch.tasks) if (this.isEnding || !(await this.#startTask(name))) return;
     });
   }
 
@@ -296,7 +300,7 @@ export class PartRunner implements GpuHolder {
   }
 
   /** Runs a command line that is not in the launch, as a part of the job. A second call with the same name attaches to it. */
-  runRemote(name: string, commandLine: string, { task = "", environment }: Surroundings = {}): Promise<void> {
+  runRemote(name: string, commandLine: string, surroundings: Surroundings = {}): Promise<void> {
     const run = async (): Promise<void> => {
       const { launch, started } = this.#commands;
       if (started.has(name)) return;
@@ -306,8 +310,7 @@ export class PartRunner implements GpuHolder {
         throw new Error(
           `attempt ${this.#handle.id} has reached the limit of ${REMOTE_COMMANDS_MAX} remote commands on this node`,
         );
-      const own = { ...(this.#commands.task(task)?.environment ?? launch.environment), ...environment };
-      await this.#commands.runLine(name, commandLine, own, launch);
+      await this.#commands.runLine(name, commandLine, surroundings);
       if (isUserCommand(name)) this.#context.onActivity?.();
     };
     // The stop may be waiting for the caller to exit, so the answer must not wait for the stop.
@@ -559,10 +562,10 @@ export class PartRunner implements GpuHolder {
   /**
    * False if the task cannot be started: then the gang is lost, and the other tasks need not begin.
    */
-  async #startTask({ name, argv, environment }: TaskLaunch, launch: PartLaunch): Promise<boolean> {
+  async #startTask(name: string): Promise<boolean> {
     if (this.#commands.started.has(name)) return true;
     try {
-      await this.#commands.run(name, argv, environment, launch);
+      await this.#commands.runTask(name);
       return true;
     } catch (error) {
       this.#exited(notStarted(name, error));

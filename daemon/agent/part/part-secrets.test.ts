@@ -9,10 +9,10 @@ afterEach(cleanUp);
 
 const secrets = { values: { KEY: "hunter2" }, fault: "", registryPassword: "hunter3", volumes: {} };
 
-/** A node with a job that has a secret, and the secrets that each started command got. */
+/** A node with a job that has a secret, and the value that each started command got. */
 async function node(): Promise<{ readonly first: PartNode; readonly seen: readonly unknown[] }> {
   const seen: unknown[] = [];
-  const program = (command: CommandSpec) => (seen.push(command.secrets), RUNS);
+  const program = (command: CommandSpec) => (seen.push(command.env["KEY"]), RUNS);
   const spec = { ...jobSpec(1), secrets: [{ name: "KEY", sealed: "" }] };
   return { first: await nodeWith({ entry: { spec }, program }), seen };
 }
@@ -31,7 +31,7 @@ it("a part waits for its secrets under each new daemon, and its ledger holds non
   next.part.secrets.tell(secrets);
   await next.part.start();
   await pass(next, 1_000);
-  expect(new Set(seen)).toEqual(new Set([secrets.values]));
+  expect(new Set(seen)).toEqual(new Set(["hunter2"]));
   expect(readFileSync(join(next.folder, "ledger", "7.1.json"), "utf8")).not.toContain("hunter2");
 });
 
@@ -51,4 +51,15 @@ it("a part is refused with the leader's reason if a secret is missing", async ()
   first.part.secrets.tell({ ...secrets, fault: "the secret KEY is gone" });
   await first.part.prepare();
   expect(first.part.report()).toEqual({ kind: "refused", reason: "the secret KEY is gone" });
+});
+
+it("a part is refused if its secrets refer to each other", async () => {
+  const circle = ["A", "B"].map((name) => ({ name, sealed: "", expand: true }) as const);
+  const { part } = await nodeWith({ entry: { spec: { ...jobSpec(1), secrets: circle } } });
+  part.secrets.tell({ ...secrets, values: { A: "$B", B: "$A" } });
+  await part.prepare();
+  expect(part.report()).toMatchObject({
+    kind: "refused",
+    reason: expect.stringContaining("refer to each other"),
+  });
 });

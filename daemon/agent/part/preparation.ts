@@ -161,6 +161,8 @@ export class Preparation {
     const { jobsDir, paths } = this.#context;
     if (this.#plan.launch.kind === "refused") return this.#plan.launch;
     if (this.#secrets.fault !== null) return readyUnless(this.#secrets.fault);
+    const { jobLaunch } = this.#plan.withSecrets(this.#secrets.values);
+    if (jobLaunch.kind === "refused") return jobLaunch;
     if (
       entry.attempt.pool?.cloudIdentity !== true &&
       listStorage(entry.spec).some(({ identity }) => identity)

@@ -68,18 +68,17 @@ async function jobWithSecret(array = "") {
   const store = await storeOfMesh();
   await propose(store, { kind: "registerNode", at: NOW, facts: machine("one") });
   const context = contextOf(store);
-  const request = jobRequest("request-1", `${JOB_FILE}secrets: {KEY: {secret: mine}}\n`);
+  const request = jobRequest("request-1", `${JOB_FILE}secrets: {MINE: {secret: mine}}\n`);
   await submitJob(context, { ...request, array, secrets: { mine: "hunter2" } }, caller("ann"));
   const update = (values: object) =>
     changeJob(context, { requestId: "request-2", jobId: 1, action: "update", ...values }, caller("ann"));
   return { state: store.view() as State, update };
 }
 
-it("turns a secret into a variable only if the update removes the secret too", async () => {
+it("turns a secret into a variable if the update removes the secret too", async () => {
   const { state, update } = await jobWithSecret();
-  const set = [{ name: "KEY", value: "new" }];
-  await expect(update({ variables: { set, unset: [] } })).rejects.toThrow(/KEY is a secret.*--secret KEY/);
-  await update({ variables: { set, unset: ["KEY"] } });
+  const set = [{ name: "MINE", value: "new" }];
+  await update({ variables: { set, unset: ["MINE"] } });
   expect(state.liveJob(jobId(1))?.spec).toMatchObject({ environment: set, secrets: [] });
 });
 

@@ -11,8 +11,11 @@ import { describeFault } from "../../../model/fault.ts";
 import { jobId, type JobId } from "../../../model/ids.ts";
 import { requeueOf, updatedSpec, type JobUpdate } from "../../../model/job/job-change.ts";
 import { listReplacedSecrets } from "../../../model/job/batch-variables.ts";
-import type { JobSpec, NamedValue } from "../../../model/job/job.ts";
-import type { Secret } from "../../../model/secrets/secret.ts";
+import type { JobSpec } from "../../../model/job/job.ts";
+import { listVariableNames } from "../../../model/secrets/hidden-variables.ts";
+import { namesOfSecrets } from "../../../model/secrets/secret.ts";
+import { ownerOfJob } from "../../security/sealing.ts";
+import { checkUpgraded, sealVariables } from "./job-secrets.ts";
 import { brokenDependency } from "../../../state/dependencies.ts";
 import type { StateView } from "../../../state/state-view.ts";
 import type { Sweep } from "../../../model/job/sweep.ts";
@@ -62,8 +65,12 @@ export async function changeJob(
   return defined({ remark: joinWarnings(ofStop, warnOfStartedTasks(store.view(), job, change.update)) });
 }
 
-function warnOfStartedTasks(view: StateView, id: JobId, { env, unset }: JobUpdate): string | undefined {
-  if ((env ?? unset) === undefined || view.array(id) === undefined) return undefined;
+function warnOfStartedTasks(
+  view: StateView,
+  id: JobId,
+  { env, secrets, unset }: JobUpdate,
+): string | undefined {
+  if ((env ?? secrets ?? unset) === undefined || view.array(id) === undefined) return undefined;
   const started = findTarget(view, id)?.jobs.filter(({ state }) => state.kind !== "queued").length ?? 0;
   if (started === 0) return undefined;
   return `${started === 1 ? "1 task has started, and keeps" : `${started} tasks have started, and keep`} the old variables, also in a retry`;
@@ -95,14 +102,15 @@ async function admitUpdate(context: ApiContext, request: Request, by: Principal)
     ...jobs.map(({ spec, state }) => ({ submittedBy, spec, hasStarted: state.kind !== "queued" })),
     ...waiting.map((spec) => ({ submittedBy, spec, hasStarted: false })),
   ];
-  const asked = parseUpdate(
+  const typed = parseUpdate(
     request,
     affected.map(({ spec }) => spec),
     context.now(),
   );
-  if ((asked.env ?? asked.unset ?? asked.after) !== undefined) {
-    await checkNewContent(context, jobId(request.jobId), target, asked, by);
+  if ((typed.env ?? typed.unset ?? typed.after) !== undefined) {
+    await checkNewContent(context, jobId(request.jobId), target, typed, by);
   }
+  const asked = sealUpdate(context, request, target, typed);
   const admitter = new Admitter(context, by);
   let update: Admitted<JobUpdate> | undefined;
   for (const job of affected) {
@@ -138,7 +146,7 @@ async function checkNewContent(
   deny(submittedBy === by.name ? null : `only ${submittedBy} may change its variables`);
   deny(given(whyUnchangeable(store, { spec }, by) ?? undefined, (why) => `it ${why}`));
   const specs = [spec, ...jobs.map((job) => job.spec)];
-  refuse(whyNothingToUnset(specs, unset) ?? whySecretWouldShow(specs, env, unset));
+  refuse(whyNothingToUnset(specs, unset));
   const removed = unset.filter((name) => !env.some((one) => one.name === name));
   const changed = await applyChange(spec, {
     env,
@@ -147,36 +155,35 @@ async function checkNewContent(
   if (changed.kind === "faults") unwrap(changed, `job ${id} was not updated`);
 }
 
-function findSecret(specs: readonly JobSpec[], name: string, value?: string): Secret | undefined {
-  const names = listReplacedSecrets(name, value);
-  return specs
-    .values()
-    .flatMap(({ secrets = [] }) => secrets)
-    .find((one) => names.includes(one.name));
-}
-
 function whyNothingToUnset(specs: readonly JobSpec[], unset: readonly string[]): string | null {
-  const isVariable = (name: string): boolean =>
-    specs.some(({ environment }) => environment.some((one) => one.name === name));
-  const unknown = unset.find((name) => !isVariable(name) && findSecret(specs, name) === undefined);
+  const known = new Set(specs.flatMap(listVariableNames));
+  const unknown = unset.find((name) => !listReplacedSecrets(name).some((one) => known.has(one)));
   return unknown === undefined ? null : `it has no variable or secret ${unknown}`;
 }
 
-function whySecretWouldShow(
-  specs: readonly JobSpec[],
-  env: readonly NamedValue[],
-  unset: readonly string[],
-): string | null {
-  for (const { name, value } of env) {
-    const secret = unset.includes(name) ? undefined : findSecret(specs, name, value);
-    if (secret === undefined) continue;
-    const renew =
-      "kept" in secret
-        ? `to renew it: gpumesh secret set ${secret.kept}`
-        : `to renew it, submit the job again, as with gpumesh run --secret ${name}`;
-    return `${name} is a secret, and job show would print its new value; ${renew}; to make it a plain variable, add --unset-env ${name}`;
-  }
-  return null;
+/** The update with its hidden values sealed. A secret stays one, unless the same update unsets it. */
+function sealUpdate(
+  context: ApiContext,
+  { variables }: Request,
+  { jobs, array }: Target,
+  update: JobUpdate,
+): JobUpdate {
+  const { env, unset = [] } = update;
+  const all = array ? [array, ...jobs] : jobs;
+  const [first] = all;
+  if (env === undefined || first === undefined) return update;
+  const names = new Set([
+    ...all.flatMap(({ spec }) => namesOfSecrets(spec)).filter((name) => !unset.includes(name)),
+    ...(variables?.set ?? []).filter(({ hidden }) => hidden).map(({ name }) => name),
+  ]);
+  const owner = ownerOfJob(first.requestId);
+  const changed = updatedSpec(first.spec, update);
+  const { secrets = [] } = sealVariables(context, changed, owner, names);
+  const sealed = secrets.filter(({ name }) => env.some((one) => one.name === name));
+  if (sealed[0] === undefined) return update;
+  checkUpgraded(context, `the update gives the secret ${sealed[0].name} a value`);
+  const plain = env.filter(({ name }) => !sealed.some((one) => one.name === name));
+  return { ...update, env: plain, secrets: sealed };
 }
 
 /** A job that has not ended keeps its admission, as it does for a retry. */

@@ -1,8 +1,13 @@
+import { status } from "@grpc/grpc-js";
+import { LIST_ENTRIES_MAX } from "../../../jobfile/limits.ts";
 import { text } from "../../../jobfile/schema/schema-parts.ts";
 import type { Fault } from "../../../model/fault.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
+import { hideVariables, isCredential } from "../../../model/secrets/hidden-variables.ts";
 import { placeOfSecret, withValues } from "../../../model/secrets/secret.ts";
 import { seal } from "../../security/sealing.ts";
+import { CallError } from "../../mesh/call-error.ts";
+import { isOfFrozenMesh } from "../../state-store/migrating-state.ts";
 import { authorityKeyOf, storeOf, type ApiContext } from "../api-context.ts";
 
 export const secretValueSchema = text("a value");
@@ -41,4 +46,46 @@ export function withSecrets(
     return secret;
   });
   return faults.length > 0 ? faults : sealed;
+}
+
+/** Seals the plain variables that look like credentials, and those of these names. Throws as `checkSecrets`. */
+export function sealVariables(
+  context: Pick<ApiContext, "store">,
+  spec: JobSpec,
+  owner: string,
+  names: ReadonlySet<string> = new Set(),
+): JobSpec {
+  const store = storeOf(context);
+  const sealed = hideVariables(
+    spec,
+    (one) => names.has(one.name) || (hidesCredentials(context) && isCredential(one)),
+    ({ name, value }) => seal(authorityKeyOf(store), { owner, name }, value),
+  );
+  checkSecrets(context, sealed);
+  return sealed;
+}
+
+/** Throws a CallError for a job whose secrets the nodes could not take. */
+export function checkSecrets(context: Pick<ApiContext, "store">, { secrets = [] }: JobSpec): void {
+  if (secrets.length > LIST_ENTRIES_MAX)
+    throw new CallError(
+      status.INVALID_ARGUMENT,
+      `the job would have ${secrets.length} secrets: give at most ${LIST_ENTRIES_MAX}`,
+    );
+  const expanding = secrets.find(({ expand }) => expand);
+  if (expanding) checkUpgraded(context, `the secret ${expanding.name} refers to a variable`);
+}
+
+/** Nodes of the last release let no variable refer to a secret, so its jobs keep their plain variables for now. */
+export function hidesCredentials(context: Pick<ApiContext, "store">): boolean {
+  return !isOfFrozenMesh(storeOf(context).view());
+}
+
+/** Throws a CallError during a rolling upgrade. */
+export function checkUpgraded(context: Pick<ApiContext, "store">, what: string): void {
+  if (isOfFrozenMesh(storeOf(context).view()))
+    throw new CallError(
+      status.FAILED_PRECONDITION,
+      `${what}, which works only once all nodes are upgraded: finish the upgrade with gpumesh mesh upgrade`,
+    );
 }

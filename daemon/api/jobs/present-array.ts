@@ -1,7 +1,8 @@
 import { formatIndexes, indexesOf, countIndexes } from "../../../model/index-set.ts";
 import { memberId, type JobArray } from "../../../model/job/job-array.ts";
 import { isTerminal, type JobSummary, type JobState } from "../../../model/job/job.ts";
-import { namesOfSecrets, withoutSealed } from "../../../model/secrets/secret.ts";
+import { toShownSpec } from "../../../model/secrets/hidden-variables.ts";
+import { namesOfSecrets } from "../../../model/secrets/secret.ts";
 import type { Store } from "../../state-store/store.ts";
 import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import { presentInvocation } from "./present-invocation.ts";
@@ -62,10 +63,10 @@ export function presentArray(view: StateView, array: JobArray, now: number): Job
       (array.cancelled === null ? "" : `; ${array.cancelled.reason}`),
     wait: waits?.wait ?? null,
     attempts: [],
-    specJson: JSON.stringify(withoutSealed(array.spec)),
+    specJson: JSON.stringify(toShownSpec(array.spec)),
     toolkit: array.removed === undefined ? array.spec.toolkit.kind : "",
     invocation: presentInvocation(array),
-    secrets: namesOfSecrets(array.spec),
+    secrets: namesOfSecrets(toShownSpec(array.spec)),
     ...presentRemoval(array),
     ...presentWarnings(array.imageWarning, ...ofTasks),
     ...defined({ export: describeGroupExport(view, array.id) }),

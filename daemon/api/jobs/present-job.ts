@@ -34,7 +34,8 @@ import { pauseStatus } from "../../../state/pause-status.ts";
 import { backfillsFor } from "../../../state/protection.ts";
 import { explainWait, NODES_LISTED_MAX } from "../../../scheduler/explain/wait.ts";
 import type { WaitReason } from "../../../scheduler/explain/wait-reason.ts";
-import { namesOfSecrets, withoutSealed } from "../../../model/secrets/secret.ts";
+import { toShownSpec } from "../../../model/secrets/hidden-variables.ts";
+import { namesOfSecrets } from "../../../model/secrets/secret.ts";
 import { movesUpFrom, OVERDUE_EXIT_CODE, runsUntil } from "../../../model/job/time-limits.ts";
 import type { Store } from "../../state-store/store.ts";
 import type { ArrayMember } from "../../../proto/gen/gpumesh/v1/ArrayMember.ts";
@@ -57,7 +58,8 @@ type StateView = ReturnType<Store["view"]>;
 /** The job as users see it at `now` (Unix ms), with the reason for its state in one line. */
 export function presentJob(view: StateView, job: JobSummary, now: number): Job {
   const record = isWholeJob(job) ? job : withBlanks(job);
-  const { spec, state } = record;
+  const { state } = record;
+  const spec = toShownSpec(record.spec);
   const times = timesOf(record);
   const waits = explainWait(view, record.id, now);
   const checkpoint = checkpointStatus(view, record, now);
@@ -79,7 +81,7 @@ export function presentJob(view: StateView, job: JobSummary, now: number): Job {
     reason: waits === null ? reasonOf(view, record, checkpoint) : describeWait(view, record, waits, now),
     wait: waits?.kind === "resources" ? presentWait(waits) : null,
     attempts: attemptsOf(view, record, now),
-    specJson: JSON.stringify(withoutSealed(spec)),
+    specJson: JSON.stringify(spec),
     toolkit: record.removed === undefined ? spec.toolkit.kind : "",
     invocation: presentInvocation(record),
     checkpoint,

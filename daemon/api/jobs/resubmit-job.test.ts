@@ -104,7 +104,7 @@ it("repeats tasks with the variables that they had, and refuses if those differ"
 
 it.each([
   ["hunter2", /^queued$/],
-  ["another", /different values of KEY; rerun each alone: gpumesh job rerun 1_0$/],
+  ["another", /different values of KEY; add --env KEY=VALUE, or rerun each alone: gpumesh job rerun 1_0$/],
 ])("compares the secrets of failed tasks by their values: hunter2 and %s", async (second, outcome) => {
   const store = await storeOfMesh();
   await propose(store, { kind: "registerNode", at: NOW, facts: machine("one") });

@@ -15,6 +15,7 @@ import { defined } from "../../../model/defined.ts";
 import { indexesOf, indexSet } from "../../../model/index-set.ts";
 import { memberId, type JobArray } from "../../../model/job/job-array.ts";
 import type { ArrayShape, JobRecord, JobSpec, JobSummary, NamedValue } from "../../../model/job/job.ts";
+import { isCredential } from "../../../model/secrets/hidden-variables.ts";
 import { namesOfSecrets, secretsIn, withValues, type Secret } from "../../../model/secrets/secret.ts";
 import { isConfined, type Principal } from "../../../model/users/principal.ts";
 import { locatedSpec } from "../../../state/artifacts/holders.ts";
@@ -26,6 +27,7 @@ import { CallError } from "../../mesh/call-error.ts";
 import { Admitter, loadInputs } from "./admit.ts";
 import { findAny } from "./job-calls.ts";
 import { inTurns } from "./in-turns.ts";
+import { sealVariables } from "./job-secrets.ts";
 import { checkTakesItems } from "./map-items.ts";
 import { joinWarnings } from "./warnings.ts";
 import { queue } from "./submit-calls.ts";
@@ -42,6 +44,8 @@ interface Rerun extends ResubmitJobRequest__Output {
   readonly resumeArgs?: string;
   readonly attempt?: number | undefined;
   readonly change?: SpecChange;
+  /** The variables of `change` that the caller wants hidden. */
+  readonly hidden?: readonly string[];
 }
 
 /** Queues a new job like an earlier one, which starts from scratch. */
@@ -77,7 +81,8 @@ export async function rerunJob(
       `--set: give at most ${SETTINGS_LENGTH_MAX} characters in all`,
     );
   const variables = env.map(({ name, value, literal }) => ({ name, value, ...(literal && { literal }) }));
-  return rerun(context, { ...request, resume, change: { set, env: variables, command } }, user);
+  const hidden = env.filter((one) => one.hidden).map(({ name }) => name);
+  return rerun(context, { ...request, resume, hidden, change: { set, env: variables, command } }, user);
 }
 
 /** The whole job. Throws a CallError if only its summary is left, which has neither its command nor its variables. */
@@ -124,14 +129,18 @@ function parseResumeArgs(resumeArgs: string): Pick<JobSpec, "resumeArgs"> {
 /** The new job is admitted like any other of this user. */
 async function rerun(
   context: ApiContext,
-  { requestId, jobId, failed, resume, resumeArgs = "", attempt, change }: Rerun,
+  { requestId, jobId, failed, resume, resumeArgs = "", attempt, change, hidden = [] }: Rerun,
   user: Principal,
 ): Promise<SubmitJobReply> {
   checkRequestId(requestId);
   const store = await freshStore(context);
   const known = store.view().madeByRequest(requestId);
   if (known !== null) return { jobId: known, faults: [] };
-  const { earlier, array } = await findOriginal(store, jobId, failed === true, change);
+  const {
+    earlier,
+    array,
+    secretNames = namesOfSecrets(earlier.spec),
+  } = await findOriginal(store, jobId, failed === true, change);
   if (resume && array !== null)
     throw refusal(
       jobId,
@@ -150,7 +159,7 @@ async function rerun(
   const unchanged = resume ? withResume(context, same, earlier, { resumeArgs, attempt }) : same;
   const changed = await applyChange(unchanged, change);
   if (changed.kind === "faults") return { jobId: 0, faults: [...changed.faults] };
-  const { spec } = changed;
+  const spec = sealVariables(context, changed.spec, requestId, new Set([...secretNames, ...hidden]));
   const inputs = await loadInputs(store, spec);
   const outcome = await new Admitter(context, user).ask((admission) => admission.submit(spec, inputs));
   if (outcome.kind === "faults") return { jobId: 0, faults: [...outcome.faults] };
@@ -181,6 +190,8 @@ type Earlier = JobSummary & { readonly spec: JobSpec };
 interface Original {
   readonly earlier: Earlier;
   readonly array: ArrayShape | null;
+  /** The secrets of all repeated tasks, which may differ. */
+  readonly secretNames?: readonly string[];
 }
 
 async function findOriginal(
@@ -196,8 +207,9 @@ async function findOriginal(
     const tasks = [...indexesOf(found.indexes)].flatMap((index) => view.job(memberId(found.id, index)) ?? []);
     if (!onlyFailed) return toArray(view, found, tasks);
     const failed = selectFailed(found, tasks);
-    const variables = await loadCommonVariables(store, found, failed, change);
-    return toArray(view, { ...found, spec: { ...found.spec, ...variables } }, failed);
+    const { secretNames, ...variables } = await loadCommonVariables(store, found, failed, change);
+    const original = toArray(view, { ...found, spec: { ...found.spec, ...variables } }, failed);
+    return { ...original, ...defined({ secretNames }) };
   }
   if (onlyFailed)
     throw new CallError(status.FAILED_PRECONDITION, `job ${id} is not an array; leave out --failed`);
@@ -223,7 +235,7 @@ async function loadCommonVariables(
   array: JobArray,
   [first, ...others]: readonly JobSummary[],
   { env, set }: SpecChange = { env: [], set: [] },
-): Promise<Partial<JobSpec>> {
+): Promise<Partial<JobSpec> & Pick<Original, "secretNames">> {
   if (first === undefined) return {};
   const changed = new Set([...env.map(({ name }) => name), ...listChangedVariables(set)]);
   const listValues = ({ environment, secrets = [] }: JobSpec) =>
@@ -231,23 +243,22 @@ async function loadCommonVariables(
   const isSame = valueComparer(store, array);
   const spec = await loadTaskSpec(store, array, first);
   const common = listValues(spec);
+  const hidden = new Set(namesOfSecrets(spec));
   for (const task of others) {
     const ofTask = await loadTaskSpec(store, array, task);
+    for (const name of namesOfSecrets(ofTask)) hidden.add(name);
     const own = listValues(ofTask);
     const name = [...common.keys(), ...own.keys()].find(
       (one) => !changed.has(one) && !isSame(common.get(one), own.get(one)),
     );
     if (name === undefined) continue;
     const [one, other] = [first, task].map((job) => `${array.id}_${job.spec.member?.index}`);
-    // `--env` would make a secret a plain variable, which `job show` prints.
-    const isSecret = [spec, ofTask].flatMap(namesOfSecrets).includes(name);
-    const setIt = isSecret ? "" : `add --env ${name}=VALUE, or `;
     throw new CallError(
       status.FAILED_PRECONDITION,
-      `tasks ${one} and ${other} ran with different values of ${name}; ${setIt}rerun each alone: gpumesh job rerun ${one}`,
+      `tasks ${one} and ${other} ran with different values of ${name}; add --env ${name}=VALUE, or rerun each alone: gpumesh job rerun ${one}`,
     );
   }
-  return defined({ environment: spec.environment, secrets: spec.secrets });
+  return defined({ environment: spec.environment, secrets: spec.secrets, secretNames: [...hidden] });
 }
 
 /** Compares the variables or secrets of an array's tasks. After a rotation of the CA key, one value has several sealed texts. */
@@ -316,7 +327,7 @@ export function whyUnchangeable(
 }
 
 function hasOwnSecrets(spec: JobSpec): boolean {
-  return secretsIn(spec).some((secret) => !("kept" in secret));
+  return secretsIn(spec).some((secret) => !("kept" in secret)) || spec.environment.some(isCredential);
 }
 
 /** The job by its preferred alternative, with no tie to other jobs except its inputs and the dependencies that are still undecided. */

@@ -170,7 +170,7 @@ function detailsOf(context: ApiContext, view: StateView, { kind, record, state }
     case "sweep":
       return {
         reason: record.stopped ?? "",
-        sweep: { ...presentSweep(context, view, record, 1), sweepFile: "" },
+        sweep: presentSweep(context, view, record, 1),
       };
     case "array": {
       const { array = null, reason = "", warning } = presentArray(view, record, context.now());

@@ -29,7 +29,7 @@ import { authorizeUploads } from "../data/authorize-upload.ts";
 import { readJob, type Place } from "../../../scheduler/admission/read-job.ts";
 import type { Admitted } from "../../../model/admitted.ts";
 import { Admitter, loadInputs } from "./admit.ts";
-import { withSecrets } from "./job-secrets.ts";
+import { sealVariables, withSecrets } from "./job-secrets.ts";
 import { pinExportedCheckpoint, resolveResumeFrom } from "./resume-from.ts";
 import { submitterFacts } from "./submitter-facts.ts";
 import { inTurns } from "./in-turns.ts";
@@ -239,8 +239,9 @@ async function parse(
       faults: [{ path: "array", found: JSON.stringify(text), allowed: array.allowed }],
     };
   const ofUser = new Map(Object.entries(request.secrets));
-  const spec = withSecrets(context, toJobSpec(job), parsed.secretValues, ofUser, requestId);
-  if ("length" in spec) return { kind: "faults", faults: spec };
+  const declared = withSecrets(context, toJobSpec(job), parsed.secretValues, ofUser, requestId);
+  if ("length" in declared) return { kind: "faults", faults: declared };
+  const spec = sealVariables(context, declared, requestId);
   const code = codeOf(request);
   const map = requestedItems(request, spec);
   await authorizeUploads(context, user, [code.code, map.items?.content]);

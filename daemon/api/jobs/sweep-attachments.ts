@@ -10,7 +10,7 @@ import type { Principal } from "../../../model/users/principal.ts";
 import { describeExpiredUpload } from "../../../state/artifacts/retention.ts";
 import { storeOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
-import { withSecrets } from "./job-secrets.ts";
+import { checkSecrets, withSecrets } from "./job-secrets.ts";
 import { codeOf } from "./submit-calls.ts";
 import { submitterFacts } from "./submitter-facts.ts";
 import { attachData } from "./uploaded-data.ts";
@@ -41,18 +41,21 @@ export async function sweepData(
   return uploaded.length > 0 ? uploaded : undefined;
 }
 
-/** The caller's values for the secrets of the trials, sealed; undefined if there are none. */
+/** The caller's values for the secrets of the trials and the file's credentials, sealed; undefined if there are none. */
 export function sweepSecrets(
   context: ApiContext,
   { requestId, secrets }: CreateSweepRequest__Output,
   sweep: ParsedSweep,
+  credentials: ReadonlyMap<string, string>,
 ): Sweep["secrets"] {
   const first = sweep.trial(0);
   const own = new Map(Object.entries(secrets));
-  if (first.kind === "faults" || own.size === 0) return undefined;
-  const spec = withSecrets(context, first.spec, new Map(), own, requestId);
+  if (first.kind === "faults") return undefined;
+  const spec = withSecrets(context, first.spec, credentials, own, requestId);
   if ("length" in spec) throw new CallError(status.INVALID_ARGUMENT, spec.map(describeFault).join("; "));
-  return secretsIn(spec).filter((secret) => "sealed" in secret);
+  checkSecrets(context, spec);
+  const sealed = secretsIn(spec).filter((secret) => "sealed" in secret);
+  return sealed.length > 0 ? sealed : undefined;
 }
 
 /** Throws a CallError if the mesh no longer keeps the uploads that further trials of the sweep would need. */

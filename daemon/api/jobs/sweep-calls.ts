@@ -2,6 +2,7 @@ import { hash } from "node:crypto";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
 import { fileToKeep, parseSweepFile, type ParsedSweep } from "../../../jobfile/sweep/sweep-file.ts";
+import { splitOffCredentials } from "../../../jobfile/sweep/sweep-credentials.ts";
 import type { Fault } from "../../../model/fault.ts";
 import { jobId } from "../../../model/ids.ts";
 import { indexesOf } from "../../../model/index-set.ts";
@@ -22,6 +23,7 @@ import { CallError } from "../../mesh/call-error.ts";
 import { authorizeUploads } from "../data/authorize-upload.ts";
 import { remarkOnLoss } from "../middleware/ownership.ts";
 import { checkUploadsKept, sweepAttachments, sweepData, sweepSecrets } from "./sweep-attachments.ts";
+import { hidesCredentials } from "./job-secrets.ts";
 import { presentResults, withLiveReading } from "./present-trials.ts";
 import { defined } from "../../../model/defined.ts";
 import { confinementOf, findSubmitterRights } from "../../../model/users/confinement.ts";
@@ -50,13 +52,15 @@ export async function createSweep(
   const requestId = ownRequestId(storeOf(context).view(), request.requestId, submittedBy);
   const kept = fileToKeep(sweepFile, submittedBy.workspace);
   if (kept.kind === "faults") return { jobId: 0, faults: [...kept.faults] };
-  const { file } = kept;
+  const { file, credentials } = hidesCredentials(context)
+    ? splitOffCredentials(kept.file)
+    : { file: kept.file, credentials: new Map<string, string>() };
   const parsed = parseSweepFile(file);
   if (parsed.kind === "faults") return { jobId: 0, faults: [...parsed.faults] };
   const attached = defined({
     attached: sweepAttachments(request, parsed, submittedBy),
     data: await sweepData(context, request, parsed, submittedBy),
-    secrets: sweepSecrets(context, { ...request, requestId }, parsed),
+    secrets: sweepSecrets(context, { ...request, requestId }, parsed, credentials),
   });
   await authorizeUploads(context, submittedBy, [attached.attached?.code]);
   const isKnown = storeOf(context).view().madeByRequest(requestId) !== null;
@@ -92,7 +96,8 @@ export async function createSweep(
 export function hasSweepOfFile({ sweeps }: StateView, sweepFile: string, user: Principal): boolean {
   const kept = fileToKeep(sweepFile, user.workspace);
   if (kept.kind === "faults") return false;
-  return sweeps.values().some(({ file, submittedBy }) => file === kept.file && submittedBy === user.name);
+  const forms = [kept.file, splitOffCredentials(kept.file).file];
+  return sweeps.values().some(({ file, submittedBy }) => forms.includes(file) && submittedBy === user.name);
 }
 
 /** The CLI makes the id from the file, so two users may send the same. */
@@ -132,7 +137,9 @@ export async function getSweep(
   { sweepId, ranked }: GetSweepRequest__Output,
 ): Promise<Sweep> {
   const view = (await freshStore(context)).view();
-  return presentSweep(context, view, findSweep(view, sweepId), ranked);
+  const sweep = findSweep(view, sweepId);
+  // A stored file may hold credentials.
+  return { ...presentSweep(context, view, sweep, ranked), sweepFile: splitOffCredentials(sweep.file).file };
 }
 
 export async function listSweeps(
@@ -149,7 +156,7 @@ export async function listSweeps(
   const shown = left.toSorted((a, b) => b.id - a.id).slice(0, most);
   const sweeps: Sweep[] = [];
   for (const sweep of shown) {
-    sweeps.push({ ...presentSweep(context, view, sweep), sweepFile: "" });
+    sweeps.push(presentSweep(context, view, sweep));
     await nextTurn();
   }
   const more = left.length - shown.length;
@@ -211,6 +218,7 @@ async function change(
   return getSweep(context, { sweepId });
 }
 
+/** Without its file. */
 export function presentSweep(
   { activityOf }: ApiContext,
   view: StateView,
@@ -238,7 +246,7 @@ export function presentSweep(
     submittedBy: sweep.submittedBy,
     stopped: sweep.stopped ?? "",
     ...(sweep.held && { heldBy: sweep.held.by }),
-    sweepFile: sweep.file,
+    sweepFile: "",
     ended: isOver(view, sweep),
     ...defined({ earlyStopping, maxFailures, export: describeGroupExport(view, sweep.id) }),
     ...(metric && {

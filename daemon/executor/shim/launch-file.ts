@@ -125,7 +125,7 @@ function becomeHere(
   tools: LaunchTools,
   user: User | null,
 ): readonly string[] {
-  const { exports, others } = variables(part, command.env, command.secrets);
+  const { exports, others } = variables(part, command.env, command.hidden);
   const words = [
     '"$@"',
     ...(others.length === 0 ? [] : [quote(tools.env), ...others]),
@@ -158,7 +158,7 @@ function becomeInside(part: PartHandle, command: CommandSpec, inside: Inside): r
   const { exports, others } = variables(
     part,
     environmentInside({ environment }, command.env, command.literals),
-    command.secrets,
+    command.hidden,
   );
   const words = [...(others.length === 0 ? [] : ["/usr/bin/env", ...others]), ...command.argv.map(quote)];
   return [...exports, `cd -- ${quote(command.cwd)} || exit 126`, `exec ${words.join(" ")} </dev/null`];
@@ -169,19 +169,19 @@ function guarded({ setsid, setpriv }: LaunchTools): readonly string[] {
   return [quote(setsid), "--", ...(setpriv === null ? [] : [quote(setpriv), ...DIE_WITH_PARENT])];
 }
 
-/** The assignments that a shell can make, and those that only env(1) can. Secrets are never left to env(1). */
+/** The assignments that a shell can make, and those that only env(1) can. Hidden ones are never left to env(1). */
 function variables(
   { token }: PartHandle,
   environment: CommandSpec["env"],
-  secrets: CommandSpec["secrets"] = {},
+  hidden: CommandSpec["hidden"] = [],
 ): {
   readonly exports: readonly string[];
   readonly others: readonly string[];
 } {
-  const all: typeof environment = { ...environment, ...secrets, GPUMESH_ATTEMPT_TOKEN: token };
+  const all: typeof environment = { ...environment, GPUMESH_ATTEMPT_TOKEN: token };
   const names = Object.keys(all);
   const assignment = (name: string): string => quote(`${name}=${all[name]}`);
-  const isExported = (name: string): boolean => isExportable(name) || Object.hasOwn(secrets, name);
+  const isExported = (name: string): boolean => isExportable(name) || hidden.includes(name);
   return {
     exports: names.filter(isExported).map((name) => `export ${assignment(name)}`),
     others: names.filter((name) => !isExported(name)).map(assignment),

@@ -71,7 +71,8 @@ export function testCommandsOfNode(open: () => ProcessHarness): void {
 
     it("writes no secret to a disk, and changes none", async () => {
       const secrets = { KEY: "hunter2 $PATH ${HOME} 'quoted'\n" };
-      const command = { ...harness.shellCommand("task-0", 'printf "%s" "$KEY"'), secrets };
+      const plain = harness.shellCommand("task-0", 'printf "%s" "$KEY"');
+      const command = { ...plain, env: { ...plain.env, ...secrets }, literals: ["KEY"], hidden: ["KEY"] };
       await harness.executor.start(part, command);
       await harness.executor.wait(part, "task-0");
       expect(harness.output(command)).toBe(secrets.KEY);

@@ -1,3 +1,4 @@
+import { looksLikeCredential } from "../../../model/secrets/credential-names.ts";
 import type { z } from "zod";
 import { RequestFault, type CloudErrorBody } from "./fault.ts";
 
@@ -30,12 +31,13 @@ export function faultOf(details: readonly CloudErrorBody[]): RequestFault {
 /** What the service never reports back. */
 const SECRET_NAMES = new Set(["adminUserPassword", "accountKey", "password", "instrumentationKey"]);
 
-/** The document without its passwords, keys and values of secrets. */
+/** The document without its passwords, keys, and values of secrets and credentials. */
 export function withoutSecrets(value: unknown, isInSecrets = false): unknown {
   if (Array.isArray(value)) return value.map((one) => withoutSecrets(one, isInSecrets));
   if (typeof value !== "object" || value === null) return value;
+  const isHidden = isInSecrets || ("name" in value && looksLikeCredential(String(value.name)));
   const kept = Object.entries(value).filter(
-    ([name]) => !SECRET_NAMES.has(name) && !(isInSecrets && name === "value"),
+    ([name]) => !SECRET_NAMES.has(name) && !(isHidden && name === "value"),
   );
   return Object.fromEntries(kept.map(([name, inner]) => [name, withoutSecrets(inner, name === "secrets")]));
 }

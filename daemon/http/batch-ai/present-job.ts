@@ -1,7 +1,7 @@
 import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import type { Resource } from "../../../model/resource.ts";
 import { presentJob as presentApiJob } from "../../api/jobs/present-job.ts";
-import { propertiesIn } from "./body.ts";
+import { propertiesIn, withoutSecrets } from "./body.ts";
 import { instant, presentName } from "./resource-id.ts";
 import type { AuthorizedRequest } from "./route.ts";
 
@@ -27,7 +27,8 @@ export function presentJob(
   const record = resource.job === undefined ? undefined : view.job(resource.job);
   if (record === undefined) throw new Error(`the mesh has no job for ${id}`);
   const job = presentApiJob(view, record, context.now());
-  const properties = propertiesIn(body);
+  // A stored body may hold credentials.
+  const properties = withoutSecrets(propertiesIn(body)) as ReturnType<typeof propertiesIn>;
   const { workspace, experiment } = record.spec;
   return {
     ...presentName(id, "workspaces/experiments/jobs"),

@@ -38,8 +38,8 @@ done
 export class JobCommands implements PreparationHook {
   readonly #context: Context;
   readonly #plan: PartPlan;
+  /** Without the secrets. */
   readonly #launch: PartLaunch;
-  readonly #setupLaunch: PartLaunch;
   readonly #secrets: PartSecrets;
   #isRunning = false;
   #activity: string | null = null;
@@ -50,7 +50,6 @@ export class JobCommands implements PreparationHook {
     this.#context = context;
     this.#plan = plan;
     this.#launch = plan.jobLaunch.kind === "launch" ? plan.jobLaunch : launch;
-    this.#setupLaunch = plan.setupLaunch?.kind === "launch" ? plan.setupLaunch : this.#launch;
     this.#secrets = secrets;
   }
 
@@ -103,12 +102,13 @@ export class JobCommands implements PreparationHook {
     const { executor } = this.#context;
     const { handle, owner } = this.#plan;
     const image = spec.container && (await executor.openContainer(handle, signal));
+    // The command writes its environment to the disk, so it gets no secrets.
     const startup = image && planImageStartup(image, spec, this.#launch.environment);
     if (!startup) return;
     this.#activity = "is running the startup scripts of the job's image";
     const stop = (): void => void executor.stop(handle, IMAGE_STARTUP, 0).catch(() => undefined);
     const limit = setTimeout(stop, STARTUP_SECONDS_MAX * 1_000).unref();
-    const ended = this.#endOf({ name: IMAGE_STARTUP, ...startup }, signal, this.#setupLaunch);
+    const ended = this.#endOf({ name: IMAGE_STARTUP, ...startup }, signal, this.#wholeLaunch("setup"));
     const { code, endedBy, reason } = await ended.finally(() => clearTimeout(limit));
     // A job that has not asked for the entry point may need nothing of BASH_ENV.
     if (spec.container?.entrypoint !== true) return;
@@ -123,7 +123,8 @@ export class JobCommands implements PreparationHook {
   }
 
   async #setUp(entry: AssignedEntry, signal: AbortSignal): Promise<Readiness> {
-    const { setup } = this.#setupLaunch;
+    const launch = this.#wholeLaunch("setup");
+    const { setup } = launch;
     if (setup === null) return READY;
     this.#activity = `is running the job's set-up command; see gpumesh job logs ${entry.job} --command ${setup.name}`;
     const image =
@@ -132,7 +133,7 @@ export class JobCommands implements PreparationHook {
     const inputs = { ...entry.spec, imageId: image?.resolved?.id };
     const argv = setupWords(inputs, setupLayer?.path ?? setups, handle.id, setup.argv, REQUEST_LINK_NAME);
     const { executor, storage } = this.#context;
-    const ended = this.#endOf({ ...setup, argv }, signal, this.#setupLaunch);
+    const ended = this.#endOf({ ...setup, argv }, signal, launch);
     const mountOverlay = (): Promise<Readiness> =>
       protectSetupCache(this.#context, this.#plan).begin(entry, signal);
     const served = await serveSetup({ handle, ended, storage, mountOverlay }, signal);
@@ -147,24 +148,33 @@ export class JobCommands implements PreparationHook {
 
   /** Runs the others one after the other. Returns why one failed, or null. */
   async #failure(signal: AbortSignal): Promise<string | null> {
-    const { preparation, programs, check: question, environment } = this.#launch;
+    const launch = this.#wholeLaunch("job");
+    const { preparation, programs, check: question, environment } = launch;
     this.#activity = null;
     if (preparation !== null) {
       this.#activity = "is running the job's preparation";
-      const { code, reason } = await this.#endOf(preparation, signal);
+      const { code, reason } = await this.#endOf(preparation, signal, launch);
       const failure = `the job's preparation ended with exit code ${code}`;
       if (code !== 0) return reason === null ? failure : `${failure}: ${reason}`;
     }
     if (programs.length === 0 && question === null) return null;
     const argv = ["/bin/sh", "-c", `${question ?? ""}\n${CHECK_SCRIPT}`, "sh", ...programs];
-    const { code, reason } = await this.#endOf({ name: PROGRAM_CHECK, argv, environment }, signal);
+    const { code, reason } = await this.#endOf({ name: PROGRAM_CHECK, argv, environment }, signal, launch);
     if (code === 0) return null;
     return (
       reason ?? `the check for ${programs.join(", ") || "the job's environment"} ended with exit code ${code}`
     );
   }
 
-  async #endOf(command: Command, signal: AbortSignal, launch = this.#launch): Promise<ReportedExit> {
+  /** With the secrets. */
+  #wholeLaunch(of: "job" | "setup"): PartLaunch {
+    const { jobLaunch, setupLaunch = jobLaunch } = this.#plan.withSecrets(this.#secrets.values);
+    const launch = of === "job" ? jobLaunch : setupLaunch;
+    if (launch.kind === "refused") throw new Error(launch.reason);
+    return launch;
+  }
+
+  async #endOf(command: Command, signal: AbortSignal, launch: PartLaunch): Promise<ReportedExit> {
     const { handle, owner } = this.#plan;
     const { executor, deadlineMs } = this.#context;
     const { name } = command;
@@ -173,7 +183,7 @@ export class JobCommands implements PreparationHook {
     if (untilMs === 0 && !this.#wereBegun) throw noDeadlineAhead(handle);
     this.#isRunning = true;
     await executor.setDeadline(handle, untilMs);
-    await executor.start(handle, await toCommandSpec(command, launch, this.#plan, this.#secrets));
+    await executor.start(handle, await toCommandSpec(command, launch, this.#plan));
     this.#work = watchWork(() => measureWork(executor, handle, name, output));
     const exit = await executor.wait(handle, name, signal).finally(this.#work.stop);
     if (exit.endedBy === "deadline")

@@ -8,6 +8,11 @@ export interface JobVariable {
    * A `$` in the value names no variable.
    */
   'literal'?: (boolean);
+  /**
+   * Makes it a secret. It also becomes one if it replaces a secret, or if its name looks like a credential.
+   */
+  'hidden'?: (boolean);
+  '_hidden'?: "hidden";
 }
 
 export interface JobVariable__Output {
@@ -17,4 +22,9 @@ export interface JobVariable__Output {
    * A `$` in the value names no variable.
    */
   'literal': (boolean);
+  /**
+   * Makes it a secret. It also becomes one if it replaces a secret, or if its name looks like a credential.
+   */
+  'hidden'?: (boolean);
+  '_hidden'?: "hidden";
 }
