@@ -63,7 +63,7 @@ export function addSecretCommands(program: Command, bind: Bind): void {
         const secrets = await mesh.secrets();
         const rows = secrets.map(({ name, workspace, setBy, setAtMs, kind }) => [
           name,
-          workspace || "all",
+          workspace || (kind === "personal" || kind === "provider" ? "-" : "all"),
           setBy,
           instant(setAtMs),
           kind || "shared",

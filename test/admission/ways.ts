@@ -141,6 +141,8 @@ export const OTHER_ENTRIES = [
   "PutTree",
   "RemoveJobs",
   "SetDataSet",
+  "SetPersonalSecret",
+  "SetSecret",
   "StopSweep",
   "Tunnel",
   "workspaces/experiments/jobs/delete",
