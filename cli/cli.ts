@@ -1,4 +1,5 @@
 import { once } from "node:events";
+import type { Source } from "../jobfile/references/resolver.ts";
 import type { Readable, Writable } from "node:stream";
 import type { Command } from "commander";
 import type { Mesh } from "./client/client.ts";
@@ -27,8 +28,8 @@ export interface Cli {
    * Calls `handler` at each Ctrl-C or SIGTERM, which then has no other effect, until the returned function is called.
    */
   onInterrupt(handler: () => void): () => void;
-  /** The files of `--env-file` by their resolved paths, which no upload has, and their values for secrets. */
-  readonly envFiles?: { readonly paths: readonly string[]; readonly values: ReadonlyMap<string, string> };
+  /** The files of `--env-file` by their resolved paths, which no upload has, and the secrets from them and from `--env NAME`. */
+  readonly envFiles?: { readonly paths: readonly string[]; readonly values: ReadonlyMap<string, Source> };
   /** Present while the command runs in the agent. */
   readonly agent?: {
     readContext(folder: string): Promise<ClientContext>;
@@ -40,6 +41,12 @@ export interface Cli {
 
 /** Makes the agent hand a command over to the caller's process, which runs it from the start. */
 export class NeedsOwnProcess extends Error {}
+
+/** A spread would read `stdin`, which a command in the agent lacks. */
+export function withEnvFiles(cli: Cli, envFiles: NonNullable<Cli["envFiles"]>): Cli {
+  const own = Object.getOwnPropertyDescriptors({ envFiles });
+  return Object.defineProperties({}, { ...Object.getOwnPropertyDescriptors(cli), ...own }) as Cli;
+}
 
 /** Call this before interactive or bulk work, and before the command has changed anything or written to stdout. */
 export function requireOwnProcess({ agent }: Pick<Cli, "agent">): void {

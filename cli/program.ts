@@ -28,7 +28,8 @@ export async function runCli(cli: Cli, argv: readonly string[]): Promise<number>
       for (const option of command.options)
         typed.set(option.name(), command.getOptionValue(option.attributeName()));
       const [caller, flags] =
-        "envFile" in options
+        ("envFile" in options || "env" in options) &&
+        command.options.some(({ long }) => long === "--env-file")
           ? await (
               await import("./commands/submit/environment/env-files.ts")
             ).readEnvFiles(cli, options as typeof options & EnvFileFlags)

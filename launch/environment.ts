@@ -2,6 +2,7 @@ import { dataVariable } from "../model/data/data-set.ts";
 import { VARIABLES_LENGTH_MAX } from "../model/text/environment-limits.ts";
 import { expander, toDefinition } from "../model/text/expand.ts";
 import type { Definition, Expanded, Expander } from "../model/text/expand.ts";
+import { dropOwnEntry } from "../model/text/search-paths.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import { rankCount, ranksOfPart } from "../model/job/ranks.ts";
 import { declaresSaveOnNotice } from "../model/job/saves-on-notice.ts";
@@ -142,11 +143,12 @@ function assemble(
 
   const withPlaces = expander({ ...settings, ...facts, ...places }, definitionsOf(input, layoutOf(input)));
   const user: Record<string, string> = {};
-  for (const { name } of spec.environment) {
+  for (const { name, literal } of spec.environment) {
     const found = withPlaces.value(name);
     if (found === null) throw new Error(`The variable ${name} was defined`);
     if (found.kind === "refused") return found;
-    user[name] = found.text;
+    // In a container, the image may still have that search path.
+    user[name] = literal || spec.container ? found.text : dropOwnEntry(name, found.text);
   }
 
   const folders = { ...directories, ...previous };

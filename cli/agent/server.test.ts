@@ -14,7 +14,7 @@ let address: AgentAddress;
 let daemon: string;
 let stop: () => void;
 let isOutdated: boolean;
-let submits: { readonly jobFile: string; readonly peer: string }[];
+let submits: { readonly jobFile: string; readonly secrets: object; readonly peer: string }[];
 
 beforeEach(async () => {
   await bench.begin();
@@ -22,7 +22,11 @@ beforeEach(async () => {
   daemon = await bench.serve({
     SubmitJob: (call, reply) =>
       reply(null, {
-        jobId: submits.push({ jobFile: call.request.jobFile, peer: call.getPeer() }),
+        jobId: submits.push({
+          jobFile: call.request.jobFile,
+          secrets: call.request.secrets,
+          peer: call.getPeer(),
+        }),
         faults: [],
       }),
     WatchJob: (call) => void call.write(job({ state: "running" })),
@@ -59,7 +63,10 @@ it("gives each of several commands its own folder and environment", async () => 
       cwd,
       environment: { A: `value-${name}` },
     });
-    expect(submits[Number(ran.stdout) - 1]?.jobFile).toMatch(new RegExp(`file-${name}.*value-${name}`, "s"));
+    expect(submits[Number(ran.stdout) - 1]).toMatchObject({
+      jobFile: expect.stringContaining(`file-${name}`),
+      secrets: { A: `value-${name}` },
+    });
   };
   await Promise.all(["a", "b", "c"].map(submit));
 });

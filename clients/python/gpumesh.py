@@ -295,6 +295,11 @@ class Mesh:
         if isinstance(secrets, dict):
             names = [name for name, value in secrets.items() if value is None and os.environ.get(name)]
         attached: dict[str, Any] = {"secrets": {name: os.environ[name] for name in names if name in os.environ}}
+        if isinstance(secrets, dict):
+            # In the file, a password could be taken for a reference.
+            exact = {name: value for name, value in secrets.items() if isinstance(value, str) and "$" in value}
+            attached["secrets"].update(exact)
+            job["secrets"] = {**secrets, **dict.fromkeys(exact)}
         if workdir is not None:
             folder = Path(workdir).expanduser().resolve(strict=True)
             attached["code"] = self._upload(folder, _list_data_paths(job))

@@ -2303,6 +2303,14 @@ interface Pool__Output {
    * Absent while no job holds a GPU.
    */
   'busyGpus'?: (BusyGpus__Output | null);
+  /**
+   * The names of the variables that it gives to its jobs.
+   */
+  'variables': (string)[];
+  /**
+   * Its jobs may have secrets with `expand`. False until a rolling upgrade has ended.
+   */
+  'expandsSecrets': (boolean);
   '_gpusUsed'?: "gpusUsed";
   '_defaultsJson'?: "defaultsJson";
   '_limits'?: "limits";

@@ -6,6 +6,7 @@ import { defined } from "../../model/defined.ts";
 import { lookUpDefaults } from "../../model/pool/pool-rules.ts";
 import type { Principal } from "../../model/users/principal.ts";
 import type { StateView } from "../../state/state-view.ts";
+import { checkReferences } from "./references.ts";
 
 /** The fields that follow from the name and the cluster of a job in Batch AI's API. */
 export type Place = Partial<Pick<NormalisedJob, "workspace" | "experiment" | "pool">>;
@@ -20,5 +21,11 @@ export function* readJob(
   const parsed = yield* parseJobFileInSteps(jobFile, (pool) => lookUpDefaults(mesh)(place.pool ?? pool));
   if (parsed.kind === "faults") return parsed;
   const workspace = parsed.job.workspace === DEFAULT_WORKSPACE ? submitter.workspace : undefined;
-  return { ...parsed, job: { ...parsed.job, ...defined({ workspace }), ...place } };
+  const job = { ...parsed.job, ...defined({ workspace }), ...place };
+  const secrets = job.secrets?.map((secret) => ({ ...secret, value: parsed.secretValues.get(secret.name) }));
+  // A batch script's job has its submitter's whole environment, with prompts and functions.
+  const faults = parsed.secretValues.has("SLURM_SUBMIT_HOST")
+    ? []
+    : checkReferences(mesh, { ...job, secrets });
+  return faults.length > 0 ? { kind: "faults", faults } : { ...parsed, job };
 }

@@ -22,7 +22,6 @@ beforeAll(async () => {
   plainJob = accepted(await entrances.javaScript(PLAIN));
 });
 beforeEach(() => {
-  entrances.bench.environment = { PRICE: "$5" };
   entrances.sharesFolder = false;
 });
 afterAll(() => entrances.end());

@@ -19,7 +19,7 @@ import {
 import { ARRAY_HELP } from "../submit/file-options.ts";
 import { printFaults, printFileFaults } from "../submit/print-faults.ts";
 import { withJobNumbers, withoutJobNames } from "../submit/after-names.ts";
-import { ownSecrets } from "../submit/own-secrets.ts";
+import { withCallerSecrets } from "../submit/own-secrets.ts";
 import { readPipeline, type PipelineFile } from "../submit/pipeline-files.ts";
 
 /** `gpumesh job why` and `gpumesh job plan` */
@@ -60,8 +60,7 @@ function addPlanCommand(group: Command, bind: Bind): void {
     }
     const text = await readJobFile(cli, fileOf(options, words));
     return withMesh(cli, options, async (mesh) => {
-      const jobFile = await withJobNumbers(mesh, text);
-      const secrets = await ownSecrets(cli, jobFile);
+      const { jobFile, secrets } = await withCallerSecrets(cli, mesh, await withJobNumbers(mesh, text));
       const explanation = await mesh.plan(jobFile, { secrets, ...(array === undefined ? {} : { array }) });
       if (explanation.faults.length > 0) return printFaults(cli, options, { faults: explanation.faults });
       await present(cli, options, explanation, (width) => describeExplanation("it", explanation, width));
@@ -94,8 +93,9 @@ async function planLinked(
   text: string,
   links: PipelineFile["links"],
 ): Promise<Explanation> {
-  const jobFile = await withoutJobNames(await withJobNumbers(mesh, text, links));
-  const alone = await mesh.plan(jobFile, { secrets: await ownSecrets(cli, jobFile) });
+  const unlinked = await withoutJobNames(await withJobNumbers(mesh, text, links));
+  const { jobFile, secrets } = await withCallerSecrets(cli, mesh, unlinked);
+  const alone = await mesh.plan(jobFile, { secrets });
   if (links.length === 0) return alone;
   const needs = new Set(links.map(({ source, rule }) => describeNeed(source, rule)));
   const unplaced = { nodes: [], preempts: [], wait: null, changes: [], alternative: 0, starts: null };

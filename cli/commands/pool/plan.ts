@@ -15,7 +15,7 @@ import {
 import { ARRAY_HELP } from "../submit/file-options.ts";
 import { FILE_HELP, readJobFile } from "../submit/read-job-file.ts";
 import { printFaults } from "../submit/print-faults.ts";
-import { ownSecrets } from "../submit/own-secrets.ts";
+import { withCallerSecrets } from "../submit/own-secrets.ts";
 
 /** `gpumesh pool plan|drain|resume` */
 export function addPlanCommands(group: Command, bind: Bind): void {
@@ -28,8 +28,8 @@ export function addPlanCommands(group: Command, bind: Bind): void {
   bind<{ readonly file?: string; readonly array?: string }>(plan, async (cli, options, [pool = ""]) => {
     const { file, array } = options;
     const jobFile = file === undefined ? null : await readJobFile(cli, file);
-    const job = jobFile === null ? null : { jobFile, secrets: await ownSecrets(cli, jobFile) };
     return withMesh(cli, options, async (mesh) => {
+      const job = jobFile === null ? null : await withCallerSecrets(cli, mesh, jobFile);
       const scalingPlan = await mesh.planPool(
         pool,
         job === null ? undefined : { ...job, ...(array === undefined ? {} : { array }) },

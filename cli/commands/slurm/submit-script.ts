@@ -22,6 +22,7 @@ import { variablesOfOptions, withCallerValues } from "../submit/common-options.t
 import type { SubmitFlags } from "../submit/file-options.ts";
 import { listVariableNames, withOptions } from "../submit/over-file.ts";
 import { ownSecrets } from "../submit/own-secrets.ts";
+import { resolveTypedVariables } from "./typed-variables.ts";
 import type { Submission } from "../submit/prepare-files.ts";
 import { withSettings } from "../submit/settings.ts";
 import { prepareSubmission } from "../submit/submission.ts";
@@ -75,8 +76,7 @@ export async function prepareScript(
   const { place, attached } = await prepareSubmission(cli, mesh, withImage, request, commandsOf(script));
   const isInPlace = place.kind === "there";
   if (!isInPlace && nodeCounts(readResources(options))[0] !== 1) await warnOfOwnCopies(cli, mesh, nodes);
-  const ofFiles = [...(cli.envFiles?.values ?? [])].map(([name, value]) => ({ name, value }));
-  const ofOptions = variablesOfOptions({ env: [...ofFiles, ...env] });
+  const ofOptions = resolveTypedVariables(cli, variablesOfOptions({ env }));
   const ofSettings = withSettings<Entries>({}, flags)["environmentVariables"];
   const replaced = [
     ...ofOptions.flatMap((one) => listReplacedSecrets(one.name)),
@@ -110,10 +110,14 @@ export async function prepareScript(
   const jobFile = await withJobNumbers(mesh, JSON.stringify(placed));
   // Only these options can name a secret, and the search loads the parser.
   const mayNameSecret = [flags.export, flags.resumeFrom, flags.set].some(Boolean);
+  const environment = {
+    ...cli.environment,
+    ...Object.fromEntries(ofOptions.map((one) => [one.name, one.value])),
+  };
   return {
     jobFile,
     ...attached,
-    ...(mayNameSecret && { secrets: await ownSecrets(cli, jobFile) }),
+    ...(mayNameSecret && { secrets: await ownSecrets({ environment }, jobFile) }),
     isInPlace,
   };
 }

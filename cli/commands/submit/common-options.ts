@@ -157,7 +157,7 @@ export const COMMON_OPTIONS: readonly JobOption[] = [
   },
   {
     flags: "--env <NAME=VALUE>",
-    help: "an environment variable for the command, or NAME alone for your value; may be repeated",
+    help: "an environment variable for the command, or NAME alone for your value, as a secret; may be repeated",
     heading: "Code and environment",
     sets: ["environmentVariables"],
     parse: another,
@@ -244,16 +244,10 @@ export function commonProperties(flags: CommonFlags & ResumeFlags) {
 export function withCallerValues<
   Flags extends CommonFlags & ResumeFlags & { readonly volume?: readonly string[] },
 >(cli: Cli, flags: Flags): Flags {
-  const { environment } = cli;
   const env = flags.env?.map((word) => {
     if (typeof word !== "string" || word.includes("=")) return word;
-    const value = environment[word];
-    if (typeof value === "string")
-      return { name: word, value, ...(value.includes("$") && { literal: true }) };
-    throw new CliError(
-      `--env ${JSON.stringify(word)}: your environment has no such variable; export it, or give NAME=VALUE`,
-      EXIT.usage,
-    );
+    const value = readCallerValue(cli, word);
+    return { name: word, value, ...(value.includes("$") && { literal: true }) };
   });
   return {
     ...flags,
@@ -264,6 +258,16 @@ export function withCallerValues<
       volume: flags.volume?.map((word) => withAwsVariables(cli, word, "--volume")),
     }),
   };
+}
+
+/** The value of `--env NAME`. */
+export function readCallerValue({ environment }: Cli, name: string): string {
+  const value = environment[name];
+  if (typeof value === "string") return value;
+  throw new CliError(
+    `--env ${JSON.stringify(name)}: your environment has no such variable; export it, or give NAME=VALUE`,
+    EXIT.usage,
+  );
 }
 
 export function variablesOfOptions({ env = [], setupRefresh }: CommonFlags): readonly NamedValue[] {

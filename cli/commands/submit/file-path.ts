@@ -1,10 +1,6 @@
 import { resolve } from "node:path";
+import { DOLLAR } from "../../../model/text/template.ts";
 
-/**
- * In a path of a job file, `$NAME` is a variable. If a folder's name really contains `$NAME`, this variable stands for
- * the `$`.
- */
-const DOLLAR = { name: "DOLLAR", value: "$" };
 const REFERENCE = `\${${DOLLAR.name}}`;
 
 /**

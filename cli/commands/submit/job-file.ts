@@ -26,6 +26,7 @@ import {
   readSubmittedFile,
   type FileOption,
 } from "./read-job-file.ts";
+import { checkReferences } from "./references.ts";
 import { uploadAndSubmit, uploadAndSubmitAll } from "./upload-last.ts";
 
 /** `gpumesh job validate` and `gpumesh job submit` */
@@ -45,6 +46,9 @@ export function addJobFileCommands(group: Command, bind: Bind): void {
       ? await (await import("../slurm/script-file.ts")).validateScriptFile(cli, path, text)
       : await validate(text, dirname(path));
     if (checked.kind === "faults") return printFaults(cli, options, { faults: checked.faults });
+    const isJob = !isBatchScript(path, text) && !("pool" in checked.document);
+    const faults = isJob ? await checkReferences(cli, options, text) : [];
+    if (faults.length > 0) return printFaults(cli, options, { faults });
     noteOddLetter(cli, path, text);
     for (const line of checked.notes) note(cli, line);
     await present(cli, options, checked.document, () => visibleLines(checked.text));
@@ -85,6 +89,11 @@ async function validateSeveral(cli: Cli, options: GlobalOptions, paths: readonly
       paths,
       checked.map((one) => (one.kind === "faults" ? one : { faults: [] })),
     );
+  const references = await Promise.all(
+    texts.map(async (text) => ({ faults: await checkReferences(cli, options, text) })),
+  );
+  if (references.some(({ faults }) => faults.length > 0))
+    return printFileFaults(cli, options, paths, references);
   for (const [nth, path] of paths.entries()) {
     noteOddLetter(cli, path, texts[nth] ?? "");
     for (const line of valid[nth]?.notes ?? []) note(cli, `${path}: ${line}`);

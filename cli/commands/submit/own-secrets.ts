@@ -1,12 +1,23 @@
 import type { Cli } from "../../cli.ts";
-import { CliError, EXIT } from "../../exit-code.ts";
-import type { JobSpec } from "../../../model/job/job.ts";
 import { withoutReferences } from "../../../jobfile/pipeline.ts";
 import { secretsIn } from "../../../model/secrets/secret.ts";
+import type { Mesh } from "../../client/client.ts";
+import { resolveReferences } from "./references.ts";
 
-/** Values from the caller's env files or environment for the secrets that have no value in the job file. */
+/** The job file with its references resolved, and all values that the caller has for its secrets. */
+export async function withCallerSecrets(
+  cli: Cli,
+  mesh: Mesh,
+  text: string,
+  parameters?: readonly string[],
+): ReturnType<typeof resolveReferences> {
+  const { jobFile, secrets } = await resolveReferences(cli, mesh, text, parameters);
+  return { jobFile, secrets: { ...(await ownSecrets(cli, jobFile)), ...secrets } };
+}
+
+/** Values from the caller's environment for the secrets that have no value in the job file. */
 export async function ownSecrets(
-  { environment, envFiles }: Pick<Cli, "environment" | "envFiles">,
+  { environment }: Pick<Cli, "environment">,
   jobFile: string,
 ): Promise<Readonly<Record<string, string>>> {
   // Most files have no secrets, so they need not be parsed here.
@@ -19,39 +30,10 @@ export async function ownSecrets(
   // The mesh resolves the names in a pipeline, and refuses what else is not runnable.
   const job = runnablePartOf(withoutReferences(parsed.job));
   const spec = toJobSpec(job);
-  if (envFiles !== undefined) refuseReferences(spec, envFiles.values);
   const open = secretsIn(spec).filter(({ name }) => !parsed.secretValues.has(name));
   const own = open.flatMap((secret) => {
-    const value = "kept" in secret && (envFiles?.values.get(secret.kept) ?? environment[secret.kept]);
+    const value = "kept" in secret && environment[secret.kept];
     return value ? [[secret.kept, value] as const] : [];
   });
   return Object.fromEntries(own);
-}
-
-/** Only a command's shell sees a secret. In a variable or a path, its name would stay as text. */
-function refuseReferences(spec: JobSpec, fromFiles: ReadonlyMap<string, string>): void {
-  const {
-    environment,
-    workingDirectory,
-    checkpoint,
-    inputDirectories,
-    outputDirectories,
-    stdOutErrPathPrefix,
-  } = spec;
-  const variables = environment.filter(({ literal }) => !literal);
-  const text = JSON.stringify([
-    variables,
-    workingDirectory,
-    checkpoint,
-    inputDirectories,
-    outputDirectories,
-    stdOutErrPathPrefix,
-  ]);
-  const hidden = new Set(spec.secrets?.map(({ name }) => name)).intersection(fromFiles);
-  for (const [, name = ""] of text.matchAll(/\$\{?([A-Za-z_]\w*)/g))
-    if (hidden.has(name))
-      throw new CliError(
-        `a variable or path of the job refers to $${name}, which --env-file makes a secret: give it with --env ${name}=VALUE`,
-        EXIT.usage,
-      );
 }

@@ -17,6 +17,7 @@ import { filePath } from "./file-path.ts";
 import { withPlace } from "./over-file.ts";
 import { ownSecrets } from "./own-secrets.ts";
 import type { PipelineFile } from "./pipeline-files.ts";
+import { resolveReferences } from "./references.ts";
 import { noteSeparateDirectories } from "./separate-directories.ts";
 import { submissionPreparer } from "./submission.ts";
 import { findProjectData } from "./data-option.ts";
@@ -40,7 +41,7 @@ interface NativeFile {
 /**
  * Returns a function that adds to a job file what only the caller has: code, commit, environment, secrets and jobs' names.
  *
- * @param sweepJob the `job` of a sweep file. The function then takes its first trial, and returns this as `jobFile`.
+ * @param sweepJob the `job` of a sweep file, with its references resolved. The function then takes its first trial, and returns this as `jobFile`.
  */
 export function filePreparer(
   cli: Cli,
@@ -52,7 +53,10 @@ export function filePreparer(
   if (!existsSync(`${folder}/.`)) throw new CliError(`--workdir: there is no folder ${folder}`, EXIT.usage);
   const prepare = submissionPreparer(cli, mesh, flags);
   const noted = new Set<WorkingDirectory>();
-  return async (text, pipeline) => {
+  return async (written, pipeline) => {
+    const { jobFile: text, secrets } = sweepJob
+      ? { jobFile: written, secrets: {} }
+      : await resolveReferences(cli, mesh, written);
     const numbered = await withJobNumbers(mesh, text, pipeline?.links);
     // Loading the parser takes longer than the rest of a submit, so only files that need it are parsed here.
     const needsParser =
@@ -80,7 +84,7 @@ export function filePreparer(
         sweepJob ? JSON.stringify(placeTrials(sweepJob, place)) : jobFile,
         attached,
       ),
-      secrets: await ownSecrets(cli, jobFile),
+      secrets: { ...(await ownSecrets(cli, jobFile)), ...secrets },
       ...attached,
     };
   };

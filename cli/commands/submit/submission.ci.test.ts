@@ -166,7 +166,7 @@ it("turns the options of run into properties", async () => {
   bench.environment = { LR: "a=b" };
   await run("--env LR --retries 2 --memory 4GB --array 0-3 --data a --data b:/b:c ls");
   expect(sentFile()).toMatchObject({
-    environmentVariables: [{ name: "LR", value: "a=b" }],
+    secrets: [{ name: "LR" }],
     maxRetries: 2,
     resources: { memory: "4GB" },
     array: "0-3",

@@ -19,7 +19,7 @@ import {
 } from "./environment/python-environment.ts";
 import { environmentToUpload, findJobCode, prepareEnvironment } from "./environment/upload-environment.ts";
 import type { JobFlags } from "./job-options.ts";
-import { ownSecrets } from "./own-secrets.ts";
+import { withCallerSecrets } from "./own-secrets.ts";
 import { withSettings } from "./settings.ts";
 import { prepareData } from "./code/send-data.ts";
 import { shownPath } from "./file-path.ts";
@@ -117,9 +117,9 @@ export async function submitPrepared(
   text: string,
   attached: SubmitOptions = {},
 ): ReturnType<Mesh["submit"]> {
-  const jobFile = await withJobNumbers(mesh, await withActivation(cli, text, attached));
-  const options = { ...attached, secrets: await ownSecrets(cli, jobFile) };
-  const submitted = await uploadAndSubmit(mesh, jobFile, options);
+  const numbered = await withJobNumbers(mesh, await withActivation(cli, text, attached));
+  const { jobFile, secrets } = await withCallerSecrets(cli, mesh, numbered);
+  const submitted = await uploadAndSubmit(mesh, jobFile, { ...attached, secrets });
   noteWarnings(cli, submitted);
   return submitted;
 }

@@ -5,7 +5,7 @@ import { note, type Cli, type GlobalOptions } from "../../cli.ts";
 import { EXIT } from "../../exit-code.ts";
 import { withActivation } from "../submit/environment/project.ts";
 import { downloadResults, type DownloadFlags } from "../submit/download.ts";
-import { ownSecrets } from "../submit/own-secrets.ts";
+import { withCallerSecrets } from "../submit/own-secrets.ts";
 import { noteWarnings, printFaults } from "../submit/print-faults.ts";
 import { faultsOfOptions } from "../submit/typed-options.ts";
 import { nameInFile, optionFor, type TypedSweep } from "./parameter-options.ts";
@@ -27,13 +27,14 @@ export async function runSweep(
   mesh: Mesh,
   { settings, parameters, job: { name, ...job }, attached }: PreparedSweep,
 ): Promise<number> {
-  const numbered = await withJobNumbersInSweep(mesh, job);
+  const names = [...parameters.keys()].map(nameInFile);
+  const { jobFile, secrets } = await withCallerSecrets(cli, mesh, JSON.stringify(job), names);
+  const numbered = await withJobNumbersInSweep(mesh, JSON.parse(jobFile) as Entries);
   const file = JSON.stringify({
     name,
     ...settings,
     job: JSON.parse(await withActivation(cli, JSON.stringify(numbered), attached)) as unknown,
   });
-  const secrets = await ownSecrets(cli, JSON.stringify(job));
   const submitted = await uploadAndCreateSweep(mesh, file, { ...attached, secrets });
   noteWarnings(cli, submitted);
   if (submitted.kind === "faults") {

@@ -1,10 +1,11 @@
 import { createHash } from "node:crypto";
 import { dirname, resolve } from "node:path";
 import { isObject, type Entries } from "../../../jobfile/merge-patch.ts";
+import { toSource } from "../../../jobfile/references/resolver.ts";
 import { fillIn, parseSweepFile, readSweepFile } from "../../../jobfile/sweep/sweep-file.ts";
 import { kindOfFile } from "../../../jobfile/text/file-kind.ts";
 import type { Mesh, SweepOptions } from "../../client/client.ts";
-import { note, withMesh, type Cli, type GlobalOptions } from "../../cli.ts";
+import { note, withEnvFiles, withMesh, type Cli, type GlobalOptions } from "../../cli.ts";
 import { instant } from "../../output/times.ts";
 import { withCallerValues } from "../submit/common-options.ts";
 import { expandFileParameters } from "../submit/file-parameters.ts";
@@ -13,6 +14,7 @@ import { noteWarnings, printFaults } from "../submit/print-faults.ts";
 import { type SubmitFlags } from "../submit/file-options.ts";
 import { findTypedSecrets, withOptions } from "../submit/over-file.ts";
 import { filePreparer } from "../submit/prepare-files.ts";
+import { resolveReferences } from "../submit/references.ts";
 import { withoutParameterVariables } from "./parameter-options.ts";
 import { leaveSweep, noteSweepEnvironment } from "./submitted.ts";
 import { withJobNumbersInSweep } from "../submit/after-names.ts";
@@ -32,8 +34,8 @@ export async function submitSweepFile(
 ): Promise<number> {
   const expanded = await expandFileParameters(text, resolve(cli.cwd, dirname(path)));
   return withMesh(cli, options, async (mesh) => {
-    const { file, typedSecrets = [], ...attached } = await prepare(cli, mesh, options, expanded);
-    const values = [...(cli.envFiles?.values ?? []), ...typedSecrets];
+    const { file, typedSecrets = {}, ...attached } = await prepare(cli, mesh, options, expanded);
+    const values = Object.entries(typedSecrets);
     const makeRequestId = options.again
       ? undefined
       : (stored: SweepOptions) => fingerprint(file + values.join("\n"), stored);
@@ -59,7 +61,9 @@ async function prepare(
   mesh: Mesh,
   flags: SubmitFlags,
   text: string,
-): Promise<SweepOptions & { readonly file: string; readonly typedSecrets?: ReadonlyMap<string, string> }> {
+): Promise<
+  SweepOptions & { readonly file: string; readonly typedSecrets?: Readonly<Record<string, string>> }
+> {
   const read = readSweepFile(text);
   if (read.kind === "faults" || !isObject(read.value) || !isObject(read.value["job"])) return { file: text };
   const written = read.value;
@@ -71,10 +75,14 @@ async function prepare(
   // The mesh stores a sweep file as it is written, so the values of its secrets travel beside it.
   const hidden = findTypedSecrets(read.value["job"], others);
   const byName = hidden.size > 0 && { secret: [...new Set([...(others.secret ?? []), ...hidden.keys()])] };
-  const typed = JSON.parse(
-    await withOptions(JSON.stringify(written["job"]), { ...others, ...byName }, (line) => note(cli, line)),
-  ) as Entries;
-  const job = await withJobNumbersInSweep(mesh, typed);
+  const typed = await withOptions(JSON.stringify(written["job"]), { ...others, ...byName }, (line) =>
+    note(cli, line),
+  );
+  const values = new Map(cli.envFiles?.values);
+  for (const [key, value] of hidden)
+    values.set(key, toSource(value, { kind: "secret", name: key, path: `secrets.${key}` }));
+  const resolved = await resolveReferences(withEnvFiles(cli, { paths: [], values }), mesh, typed, parameters);
+  const job = await withJobNumbersInSweep(mesh, JSON.parse(resolved.jobFile) as Entries);
   const asked = JSON.stringify({ ...written, name, job });
   const orAsWritten = (file: string): string => (file === JSON.stringify(written) ? text : file);
   const sweep = parseSweepFile(asked);
@@ -82,10 +90,10 @@ async function prepare(
   if (first.kind === "faults") return { file: orAsWritten(asked) };
   const firstJob = JSON.stringify(fillIn(job, first.parameters));
   const { jobFile, ...attached } = await filePreparer(cli, mesh, flags, job)(firstJob);
-  const secrets = { ...attached.secrets, ...Object.fromEntries(hidden) };
+  const secrets = { ...attached.secrets, ...resolved.secrets };
   const placed: unknown = JSON.parse(jobFile);
   const file = orAsWritten(JSON.stringify({ ...written, name, job: placed }));
-  return { file, ...attached, secrets, typedSecrets: hidden };
+  return { file, ...attached, secrets, typedSecrets: resolved.secrets };
 }
 
 function fingerprint(file: string, { code, uploadedEnvironment, uploadedData }: SweepOptions): string {

@@ -16,6 +16,7 @@ import { listVariableNames } from "../../../model/secrets/hidden-variables.ts";
 import { namesOfSecrets } from "../../../model/secrets/secret.ts";
 import { ownerOfJob } from "../../security/sealing.ts";
 import { checkUpgraded, sealVariables } from "./job-secrets.ts";
+import { checkChangedReferences } from "../../../scheduler/admission/references.ts";
 import { brokenDependency } from "../../../state/dependencies.ts";
 import type { StateView } from "../../../state/state-view.ts";
 import type { Sweep } from "../../../model/job/sweep.ts";
@@ -152,7 +153,11 @@ async function checkNewContent(
     env,
     set: removed.map((name) => `environmentVariables.${name}=null`),
   });
-  if (changed.kind === "faults") unwrap(changed, `job ${id} was not updated`);
+  const faults =
+    changed.kind === "faults"
+      ? changed.faults
+      : checkChangedReferences(store.view().mesh, spec, changed.spec);
+  if (faults.length > 0) unwrap({ kind: "faults", faults }, `job ${id} was not updated`);
 }
 
 function whyNothingToUnset(specs: readonly JobSpec[], unset: readonly string[]): string | null {

@@ -18,6 +18,7 @@ import type { ArrayShape, JobRecord, JobSpec, JobSummary, NamedValue } from "../
 import { isCredential } from "../../../model/secrets/hidden-variables.ts";
 import { namesOfSecrets, secretsIn, withValues, type Secret } from "../../../model/secrets/secret.ts";
 import { isConfined, type Principal } from "../../../model/users/principal.ts";
+import { checkChangedReferences } from "../../../scheduler/admission/references.ts";
 import { locatedSpec } from "../../../state/artifacts/holders.ts";
 import { describeExpiredUpload, retainedUntil } from "../../../state/artifacts/retention.ts";
 import { ownerOfJob, seal, unsealInMesh } from "../../security/sealing.ts";
@@ -159,6 +160,8 @@ async function rerun(
   const unchanged = resume ? withResume(context, same, earlier, { resumeArgs, attempt }) : same;
   const changed = await applyChange(unchanged, change);
   if (changed.kind === "faults") return { jobId: 0, faults: [...changed.faults] };
+  const unresolved = checkChangedReferences(store.view().mesh, unchanged, changed.spec);
+  if (unresolved.length > 0) return { jobId: 0, faults: [...unresolved] };
   const spec = sealVariables(context, changed.spec, requestId, new Set([...secretNames, ...hidden]));
   const inputs = await loadInputs(store, spec);
   const outcome = await new Admitter(context, user).ask((admission) => admission.submit(spec, inputs));

@@ -34,6 +34,7 @@ import { describeGroupExport, describeSkippedExport } from "../../../scheduler/e
 import { ExportCheck } from "./export-check.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
 import { lookUpDefaults } from "../../../model/pool/pool-rules.ts";
+import { checkSweepReferences } from "../../../scheduler/admission/references.ts";
 import { adviseDeclaringSaves } from "../../../scheduler/explain/undeclared-saves.ts";
 import { listTrialWarnings } from "./present-warnings.ts";
 import { joinWarnings } from "./warnings.ts";
@@ -64,6 +65,8 @@ export async function createSweep(
   });
   await authorizeUploads(context, submittedBy, [attached.attached?.code]);
   const isKnown = storeOf(context).view().madeByRequest(requestId) !== null;
+  const unresolved = isKnown ? [] : checkSweepReferences(storeOf(context).view().mesh, kept.file);
+  if (unresolved.length > 0) return { jobId: 0, faults: [...unresolved] };
   const {
     faults = [],
     first,

@@ -9,6 +9,8 @@ import { freshStore, type ApiContext } from "../api-context.ts";
 import { presentPlan } from "./plan-calls.ts";
 import { gpuIndexesOn } from "../../../state/nodes/held-gpus.ts";
 import { Visibility } from "../../../state/visibility.ts";
+import { isFrozen } from "../../../migration/frozen.ts";
+import { listPoolVariables } from "../../../scheduler/admission/references.ts";
 import { presentBusyGpus } from "./busy-gpus.ts";
 
 /** Lists the pools that have nodes, settings or a plan. */
@@ -50,6 +52,8 @@ export async function listPools(
           setupTask: settings?.setupTask?.commandLine ?? "",
           healthChecks: (settings?.healthChecks ?? []).map((check) => check.name),
           volumes: (settings?.volumes ?? []).map(({ path }) => path),
+          variables: [...listPoolVariables(mesh, name)],
+          expandsSecrets: mesh !== null && !isFrozen(mesh),
           order: orderOf(mesh, name),
           ...(settings?.rules && {
             defaultsJson: JSON.stringify(settings.rules.defaults),

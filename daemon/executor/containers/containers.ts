@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readlinkSync } from "node:fs";
 import { join } from "node:path";
+import { dropOwnEntry } from "../../../model/text/search-paths.ts";
 import type { ContainerPlan } from "./engine.ts";
 import { ExecutorError, type ContainerSetup, type ImageConfig } from "../executor.ts";
 import { PartFolder, tokenEntry, type PartRecord } from "../part-folder.ts";
@@ -195,7 +196,7 @@ export function environmentInside(
     );
   // In `PYTHONPATH=$PYTHONPATH:/more`, an image without that variable contributes no entry.
   const trim = (name: string, text: string): string =>
-    text.startsWith(`$${name}:`) ? text.slice(`$${name}:`.length) : text;
+    dropOwnEntry(name, text.startsWith(`$${name}:`) ? text.slice(`$${name}:`.length) : text);
   return {
     ...environment,
     ...Object.fromEntries(

@@ -52,12 +52,38 @@ it("a sweep's parameter wins over an env file, and --env keeps its secret secret
 });
 
 it.each([
-  ["DATA=/data", "--env 'OUT=$DATA/out'", "refers to $DATA"],
+  ["DATA=/data", "--env 'OUT=$DATE/out'", "${DATE}, which is not set"],
   ["CUDA_VISIBLE_DEVICES=0", "", "remove CUDA_VISIBLE_DEVICES"],
 ])("an env file with %s is refused beside %j", async (line, options, message) => {
   await expect(
     type(`echo ${line} >.env; gpumesh run --no-upload --env-file .env ${options} -- true`),
   ).rejects.toThrow(message);
+});
+
+it("a reference means the same in an env file, a job file and an option, and hides what it takes from the shell", async () => {
+  const said = await type(String.raw`
+    export RUN=seven
+    value='$RUN:$GPUMESH_JOB_NAME:${"${"}UNSET:-$BASE/runs}'
+    printf '%s\n' BASE=/data "A=$value" 'LD_LIBRARY_PATH=/x:$LD_LIBRARY_PATH' >.env
+    echo "{name: refs, command: printenv A B C D LD_LIBRARY_PATH, slots: 1, env: {B: '$value'}, secrets: {C: '$value'}}" >job.yaml
+    job=$(gpumesh job submit job.yaml --upload --env-file .env --env "D=$value"); gpumesh job wait $job >&2
+    gpumesh job logs $job; gpumesh job show $job -o json | grep -c seven || true
+    gpumesh job validate job.yaml 2>&1 | grep -c 'BASE}, which is not set'
+    gpumesh run --slots 1 --param k=1 --env 'A=$RUN/{k}' -- "printenv A >$PWD/got" >&2; cat got`);
+  expect(said).toBe(`${"seven:refs:/data/runs\n".repeat(4)}/x\n0\n1\nseven/1\n`);
+});
+
+it("the mesh refuses a reference that nothing resolves, in a job, a sweep, an update and a rerun", async () => {
+  const job = { command: "true", env: { HF_TOKEN: "${HF_TOKEN}" } };
+  const sweep = { name: "unset", parameters: { k: { values: [1] } }, job };
+  const refusal = { kind: "faults", faults: [{ found: "${HF_TOKEN}, which is not set" }] };
+  expect(await mesh.client.submit(JSON.stringify(job))).toMatchObject(refusal);
+  expect(await mesh.client.createSweep(JSON.stringify(sweep))).toMatchObject(refusal);
+  const queue = "job=$(gpumesh run -d --slots 1 --no-upload --begin 1h -- true)";
+  for (const verb of ["update", "rerun"])
+    await expect(type(`${queue}; gpumesh job ${verb} $job --env 'A=$UNSET'`)).rejects.toThrow(
+      "which is not set",
+    );
 });
 
 it("a changed value in an env file runs a cached setup again", async () => {

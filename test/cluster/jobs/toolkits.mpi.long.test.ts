@@ -108,9 +108,9 @@ describe("Batch AI's job files, run for real", () => {
 
   it("ranks under mpirun have the job's secrets, on every node", async () => {
     const customMpiSettings = { commandLine: 'echo "$KEY"', processCount: 2 };
-    const gang = { nodeCount: 2, slotsPerNode: 1, secrets: { KEY: "$PATH" } };
+    const gang = { nodeCount: 2, slotsPerNode: 1, secrets: { KEY: "a$TMP" } };
     const job = await mesh.succeeded(await mesh.submit({ name: "secret", ...gang, customMpiSettings }));
-    expect(await mesh.log(job.id)).toBe("$PATH\n$PATH\n");
+    expect(await mesh.log(job.id)).toBe("a$TMP\na$TMP\n");
   });
 
   it("a rank that fails under mpirun fails the job, with its exit code", async () => {

@@ -38,3 +38,11 @@ it("one line names the job file's variables that lose a value", async () => {
   expect(notes).toEqual(["--env-file replaces the job file's LR, KEY, BLANKED"]);
   expect((await submit('env: {A: ""}', "A=x")).notes).toEqual([]);
 });
+
+it("a variable that --env takes from the shell is a secret, whatever an env file says", async () => {
+  const environment = { TOKEN: "a${b}", EMPTY: "" };
+  const cli = { cwd: "/", environment, stdin: Readable.from([Buffer.from("TOKEN=old")]) } as unknown as Cli;
+  const [{ envFiles }, flags] = await readEnvFiles(cli, { env: ["TOKEN", "EMPTY", "A=1"], envFile: ["-"] });
+  expect(flags).toMatchObject({ env: ["EMPTY=", "A=1"], secret: ["TOKEN"], fromEnvFiles: [] });
+  expect(envFiles?.values.get("TOKEN")?.template).toEqual(["a${b}"]);
+});

@@ -1,8 +1,9 @@
-// Node's `util.parseEnv` cuts a value at any #, and takes a line without = for a part of the next name (seen in 24.24).
-import { VARIABLES_LENGTH_MAX } from "../../../../model/text/environment-limits.ts";
+// No library reads these files as both bash and Docker Compose do: see docs/internals/dependencies.md.
+import type { Source } from "../../../../jobfile/references/resolver.ts";
+import { listNames, readTemplate, type Template } from "../../../../model/text/template.ts";
 
 export type EnvFile =
-  | { readonly kind: "variables"; readonly values: ReadonlyMap<string, string> }
+  | { readonly kind: "variables"; readonly values: ReadonlyMap<string, Source> }
   /** The reason quotes no value. */
   | { readonly kind: "fault"; readonly line: number; readonly reason: string };
 
@@ -11,69 +12,73 @@ const QUOTED = String.raw`'(?<single>[^']*)'|"(?<double>(?:[^"\\]|\\[^])*)"`;
 const PLAIN = String.raw`(?!${SPACE}*["'])(?=(?<plain>(?:\S|${SPACE}+(?=[^\s#]))*))\k<plain>`;
 const VARIABLE = String.raw`(?:export${SPACE}+)?(?<name>[A-Za-z_]\w*)(?:${SPACE}*=(?:${SPACE}*(?:${QUOTED})|${PLAIN}))?`;
 const ENTRY = new RegExp(String.raw`${SPACE}*(?:${VARIABLE}${SPACE}*)?(?:#.*)?(?:\n|$)`, "y");
-const ESCAPE_OR_REFERENCE = /\\([^])|\$\{([^{}]*)\}|\$([A-Za-z_]\w*)/g;
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", '"': '"', "\\": "\\", $: "$" };
 
-/**
- * Reads lines of `NAME=VALUE`, as Docker Compose and python-dotenv do.
- *
- * @param outer the value of a variable that the file names but has not set
- */
-export function parseEnvFile(file: string, outer: (name: string) => string | undefined): EnvFile {
+type Ambiguity = readonly [pattern: RegExp, cure: string];
+
+/** Forms to which bash 5.2 and Docker Compose give different values. */
+const IN_DOUBLE_QUOTES: readonly Ambiguity[] = [
+  [/\$\(|`/, "a command, which gpumesh does not run: write its result"],
+  [/\$\$/, "$$, which Docker Compose reads as $ and a shell as a number: write each $ once"],
+];
+const WITHOUT_QUOTES: readonly Ambiguity[] = [
+  ...IN_DOUBLE_QUOTES,
+  [/^\S*\s+[A-Za-z_]\w*=/, "a second NAME=VALUE: give each variable a line of its own"],
+  [/(?:^|:|\$\{\w+:?-)~(?:[/:}]|$)|^~[a-z][\w-]*\//, "a ~, which only a shell expands: write ${HOME}"],
+  [/\\\$/, String.raw`\$ outside double quotes: add them`],
+  [/\$\{\w+:?-["']/, "quotes in a default: put them around the whole value"],
+  [/^[“”„‘’]/, "curly quotes: write straight ones"],
+];
+
+interface Outside {
+  /** The file's name, for faults. */
+  readonly path: string;
+  /** The variables of earlier files. */
+  readonly earlier: ReadonlyMap<string, Source>;
+  readonly shell: Readonly<Record<string, string | undefined>>;
+}
+
+/** Reads lines of `NAME=VALUE`, and returns them with the earlier variables. */
+export function parseEnvFile(file: string, { path, earlier, shell }: Outside): EnvFile {
   const text = file.replace(/^\uFEFF/, "").replaceAll(/\r+\n?/g, "\n");
-  const values = new Map<string, string>();
-  let inserted = 0;
-  const lookUp = (name: string): string | undefined => {
-    const value = values.get(name) ?? outer(name);
-    inserted += value?.length ?? 0;
-    return inserted > VARIABLES_LENGTH_MAX ? "" : value;
-  };
-  for (let at = 0; at < text.length; at = ENTRY.lastIndex) {
-    const refuse = (reason: string): EnvFile => ({
-      kind: "fault",
-      line: text.slice(0, at).split("\n").length,
-      reason,
-    });
+  const values = new Map(earlier);
+  for (let [at, next] = [0, 1]; at < text.length; at = ENTRY.lastIndex) {
+    const line = next;
     ENTRY.lastIndex = at;
-    const entry = ENTRY.exec(text)?.groups;
-    if (entry === undefined)
-      return refuse(
-        "give NAME=VALUE, with a name of letters, digits and _, and nothing but a comment after a closing quote",
-      );
-    const { name, single, double, plain } = entry;
-    if (name === undefined) continue;
-    const written = double ?? plain?.trimStart() ?? `\${${name}}`;
-    const value = single === undefined ? expand(written, double !== undefined, lookUp) : single;
-    if (inserted > VARIABLES_LENGTH_MAX)
-      return refuse(`references insert more than ${VARIABLES_LENGTH_MAX} characters, the limit`);
-    if (typeof value !== "string") return refuse(value.reason);
-    values.set(name, value);
+    const match = ENTRY.exec(text);
+    if (match === null) {
+      const reason =
+        "give NAME=VALUE, with a name of letters, digits and _, and nothing but a comment after a closing quote";
+      return { kind: "fault", line, reason };
+    }
+    next += match[0].split("\n").length - 1;
+    const { name, single, double, plain } = match.groups ?? {};
+    const isBare = (single ?? double ?? plain) === undefined;
+    if (name === undefined || (isBare && values.has(name))) continue;
+    const template = isBare ? readBareName(name, shell) : readValue(single, double, plain);
+    if (typeof template === "string") return { kind: "fault", line, reason: template };
+    const above = new Map(listNames(template ?? []).map((other) => [other, values.get(other)]));
+    values.set(name, { kind: "secret", name, path: `${path}, line ${line}`, template, above });
   }
   return { kind: "variables", values };
 }
 
-function expand(
-  written: string,
-  hasEscapes: boolean,
-  lookUp: (name: string) => string | undefined,
-): string | { readonly reason: string } {
-  const reasons: string[] = [];
-  const value = written.replaceAll(
-    ESCAPE_OR_REFERENCE,
-    (all, escaped?: string, braced?: string, bare?: string) => {
-      if (escaped !== undefined) return hasEscapes ? (ESCAPES[escaped] ?? all) : all;
-      // A shell replaces it, and python-dotenv does not.
-      if (bare !== undefined && lookUp(bare) !== undefined)
-        reasons.push(`write \${${bare}} for that variable's value, or put the value into single quotes`);
-      if (braced === undefined) return all;
-      const [, name, fallback] = /^([A-Za-z_]\w*)(?::-([^]*))?$/.exec(braced) ?? [];
-      const found = name === undefined ? undefined : lookUp(name) || (fallback ?? lookUp(name));
-      if (found === undefined)
-        reasons.push(
-          "it names a variable that is set neither above nor in your environment; for plain text, use single quotes",
-        );
-      return found ?? all;
-    },
-  );
-  return reasons[0] === undefined ? value : { reason: reasons[0] };
+/** A line that is no name in capitals may be a piece of a password, so the reason does not repeat it. */
+function readBareName(name: string, shell: Outside["shell"]): Template | string {
+  const value = shell[name];
+  if (typeof value === "string") return [value];
+  const shown = /^[A-Z_]+\d?$/.test(name) ? name : "of that name";
+  return `your shell has no variable ${shown}: export it, or give NAME=VALUE`;
+}
+
+/** A string is the reason for a refusal. */
+function readValue(single?: string, double?: string, plain = ""): Template | null | string {
+  if (single !== undefined) return [single];
+  const [written, ambiguities] =
+    double === undefined
+      ? [plain.trimStart(), WITHOUT_QUOTES]
+      : [double.replaceAll(/\\[\\$]/g, "_"), IN_DOUBLE_QUOTES];
+  const [, cure] = ambiguities.find(([pattern]) => pattern.test(written)) ?? [];
+  if (cure !== undefined) return `the value has ${cure}. For plain text, put the value into single quotes`;
+  return double === undefined ? readTemplate(written) : readTemplate(double, ESCAPES);
 }

@@ -59,6 +59,14 @@ export interface Pool {
    * Absent while no job holds a GPU.
    */
   'busyGpus'?: (_gpumesh_v1_BusyGpus | null);
+  /**
+   * The names of the variables that it gives to its jobs.
+   */
+  'variables'?: (string)[];
+  /**
+   * Its jobs may have secrets with `expand`. False until a rolling upgrade has ended.
+   */
+  'expandsSecrets'?: (boolean);
   '_gpusUsed'?: "gpusUsed";
   '_defaultsJson'?: "defaultsJson";
   '_limits'?: "limits";
@@ -122,6 +130,14 @@ export interface Pool__Output {
    * Absent while no job holds a GPU.
    */
   'busyGpus'?: (_gpumesh_v1_BusyGpus__Output | null);
+  /**
+   * The names of the variables that it gives to its jobs.
+   */
+  'variables': (string)[];
+  /**
+   * Its jobs may have secrets with `expand`. False until a rolling upgrade has ended.
+   */
+  'expandsSecrets': (boolean);
   '_gpusUsed'?: "gpusUsed";
   '_defaultsJson'?: "defaultsJson";
   '_limits'?: "limits";
