@@ -9,7 +9,7 @@ import { asMeant } from "./text/as-meant.ts";
 import { faultOfKind } from "./text/file-kind.ts";
 import { environmentOf } from "./normalise.ts";
 import { readDocument } from "./text/read-document.ts";
-import { environmentList, environmentMap, mountVolumes, nativeSecrets } from "./schema/resource-schema.ts";
+import { environmentList, environmentMap, literalSecrets, mountVolumes } from "./schema/resource-schema.ts";
 import { faultsOfIssues, refused } from "./schema/schema-faults.ts";
 import { duration, filledText, list, record, resourceName, wholeNumber } from "./schema/schema-parts.ts";
 import { keptSecrets, secretsOf, secretValuesOf } from "./secrets.ts";
@@ -74,7 +74,7 @@ export const poolFile = record({
     environmentVariables: z
       .union([environmentList, environmentMap], "a list of {name, value} or a map of names to values")
       .optional(),
-    secrets: nativeSecrets
+    secrets: literalSecrets
       .describe(
         "Environment variables that get their values from secrets stored in the mesh. You cannot write the values in the pool file.",
       )

@@ -65,26 +65,23 @@ const expand = z
   .boolean("true or false")
   .describe("If true, `$NAME` in the value is expanded, as in a variable of `env`. Default: false.")
   .optional();
-export const nativeSecrets = z.union(
-  [
-    list(
-      z.union(
-        [record({ ...secret, ...secretByName, expand }), environmentName],
-        "a variable's name, or {name, value}",
-      ),
-    ),
-    z
-      .record(
-        environmentName,
-        z.union(
-          [value, z.null(), record({ ...secretByName, value: secret.value, expand })],
-          "text, nothing, or {secret}",
-        ),
-      )
-      .refine((map) => Object.keys(map).length <= VARIABLES_MAX, `at most ${VARIABLES_MAX} secrets`),
-  ],
-  "a list of names or of {name, value}, or a map of names to values",
-);
+export const nativeSecrets = secretsWith({ expand });
+/** A pool's set-up task expands no variable. */
+export const literalSecrets = secretsWith({});
+
+function secretsWith<Fields extends z.ZodRawShape>(fields: Fields) {
+  const named = record({ ...secret, ...secretByName, ...fields });
+  const inMap = record({ ...secretByName, value: secret.value, ...fields });
+  return z.union(
+    [
+      list(z.union([named, environmentName], "a variable's name, or {name, value}")),
+      z
+        .record(environmentName, z.union([value, z.null(), inMap], "text, nothing, or {secret}"))
+        .refine((map) => Object.keys(map).length <= VARIABLES_MAX, `at most ${VARIABLES_MAX} secrets`),
+    ],
+    "a list of names or of {name, value}, or a map of names to values",
+  );
+}
 
 /** The id becomes the end of a variable's name. */
 const directoryId = z
