@@ -17,7 +17,7 @@ import type { NodeRecord } from "../model/node/node.ts";
 import type { UserRecord } from "../model/users/user.ts";
 import type { PoolsSettings } from "../model/pool/pool.ts";
 import type { Quota, Usage } from "../model/queueing/quota.ts";
-import type { KeptSecret } from "../model/secrets/secret.ts";
+import type { StoredSecrets } from "../model/secrets/former-secrets.ts";
 import type { Subscription } from "../model/events/subscription.ts";
 import type { Sweep } from "../model/job/sweep.ts";
 import type { WitnessSets } from "../model/node/witnesses.ts";
@@ -36,7 +36,7 @@ import type { FileView } from "./files/file-records.ts";
 import type { BackupSchedule } from "../model/backup.ts";
 
 /** The mesh's identity, and the authority that signs its certificates. */
-export interface Mesh extends MeshKeys {
+export interface Mesh extends MeshKeys, StoredSecrets {
   readonly id: string;
   readonly founder: NodeId;
   /** Rises by one with each recovery from the loss of a majority, and jumps with each restore. */
@@ -62,8 +62,6 @@ export interface Mesh extends MeshKeys {
   readonly pools?: PoolsSettings;
   /** Pools that are not here serve their queue by need. */
   readonly queueOrders?: QueueOrders;
-  /** Sorted by name; absent before the first one. */
-  readonly secrets?: readonly KeptSecret[];
   /** Sorted by name; absent before the first one. */
   readonly dataSets?: readonly DataSet[];
   /** Sorted by name; absent for none. */

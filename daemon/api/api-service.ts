@@ -13,6 +13,7 @@ import type { Done } from "./middleware/forward.ts";
 import { Forwarder, forwardedUser } from "./middleware/forward.ts";
 import type { IncomingCall } from "./middleware/guard.ts";
 import type { HeldLogs } from "./jobs/read-log.ts";
+import { JobReader } from "./jobs/job-reader.ts";
 import { readLog } from "./jobs/read-log.ts";
 import { readTunnelRequest, memberNamed, authorizeCommand, openTunnel, placeOf } from "./jobs/tunnel.ts";
 import type { ApiContext } from "./api-context.ts";
@@ -107,6 +108,11 @@ export function apiService(options: ApiOptions): ApiHandlers {
     );
   };
 
+  const findReader = async (
+    call: Parameters<typeof findJob>[0] & { readonly request: GetJobRequest__Output },
+  ): Promise<JobReader> =>
+    new JobReader(options, await findJob(call, { jobId: call.request.jobId }), authenticate(options, call));
+
   const unaryCalls = Object.fromEntries(leaderCallNames.map((name) => [name, onLeader(name)])) as Record<
     LeaderCallName,
     handleUnaryCall<object, object>
@@ -170,24 +176,15 @@ export function apiService(options: ApiOptions): ApiHandlers {
             heldLogs: options.heldLogs,
             endedLogs: endedLogs(options),
           },
-          await findJob(call, { jobId: call.request.jobId }),
+          await findReader(call),
           call,
         ),
       ),
     ListJobFiles: (call) =>
-      answerStream(call, async () => {
-        const job = await findJob(call, { jobId: call.request.jobId });
-        return listJobFiles(options, job, call);
-      }),
-    ReadJobFile: (call) =>
-      answerStream(call, async () => {
-        const job = await findJob(call, { jobId: call.request.jobId });
-        return readJobFile(options, job, call);
-      }),
+      answerStream(call, async () => listJobFiles(options, await findReader(call), call)),
+    ReadJobFile: (call) => answerStream(call, async () => readJobFile(options, await findReader(call), call)),
     GrantJobFiles: (call) =>
-      answerStream(call, async () =>
-        grantJobFiles(options, await findJob(call, { jobId: call.request.jobId }), call),
-      ),
+      answerStream(call, async () => grantJobFiles(options, await findReader(call), call)),
     Tunnel: (call) =>
       answerStream(call, async () => {
         const user = authenticate(options, call);

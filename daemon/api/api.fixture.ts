@@ -26,7 +26,7 @@ import type { ApiContext } from "./api-context.ts";
 import { apiService } from "./api-service.ts";
 import { joinHandler } from "./nodes/join-service.ts";
 import { leaderCalls } from "./leader-calls.ts";
-import { writeChunks } from "./jobs/read-log.ts";
+import { writeAll } from "../mesh/server-streams.ts";
 
 /** The time of every command in these tests (Unix ms), unless a test moves the clock. */
 export const NOW = 1_700_000_000_000;
@@ -204,7 +204,7 @@ export class TestDaemons {
       ReadHeldLog: (call: grpc.ServerWritableStream<ReadHeldLogRequest__Output, HeldLogChunk>) => {
         const gone = new AbortController();
         call.on("cancelled", () => gone.abort());
-        writeChunks(heldLog(call.request, gone.signal), call).catch((error: unknown) =>
+        writeAll(heldLog(call.request, gone.signal), call).catch((error: unknown) =>
           call.emit("error", error),
         );
       },

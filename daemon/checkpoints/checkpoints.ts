@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import type { HeldCheckpointRequest__Output } from "../../proto/gen/gpumesh/v1/HeldCheckpointRequest.ts";
 import { errorMessage } from "../../runtime/errors.ts";
 import type { CheckpointRecord } from "../../model/job/checkpoint.ts";
 import { entryKey, type AssignedEntry } from "../agent/ledger.ts";
@@ -78,12 +79,15 @@ export class Checkpoints implements JobCheckpoints {
   }
 
   /** The files of a checkpoint that this node holds. */
-  list(step: CheckpointRecord): ReturnType<Transfers["list"]> {
-    return this.#options.transfers.list(findTree(step).id);
+  list(step: CheckpointRecord, writtenOnly = false): ReturnType<Transfers["list"]> {
+    return this.#options.transfers.list(findTree(step).id, writtenOnly);
   }
 
-  async *read(step: CheckpointRecord, path: string, offset: number): ReturnType<Transfers["read"]> {
-    yield* this.#options.transfers.read(findTree(step).id, path, offset);
+  async *read(
+    step: CheckpointRecord,
+    { path, offset, writtenOnly }: Pick<HeldCheckpointRequest__Output, "path" | "offset" | "writtenOnly">,
+  ): ReturnType<Transfers["read"]> {
+    yield* this.#options.transfers.read(findTree(step).id, path, offset, writtenOnly);
   }
 
   /** All trees of this node, which its attempts and downloads may pin. */

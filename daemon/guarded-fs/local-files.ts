@@ -14,6 +14,9 @@ export interface FileFacts {
   readonly storedBytes: number;
   /** The time of the last change of its content (Unix ms). */
   readonly changedAt: number;
+  /** Both as in `Stats`, with their fractions. */
+  readonly ctimeMs: number;
+  readonly mtimeMs: number;
 }
 
 /** Open files, each with a number. All arguments and results can be sent to another process. */
@@ -95,8 +98,16 @@ export class LocalFiles {
 }
 
 function factsOf(stats: Stats): FileFacts {
-  const { uid, size, blocks, mtimeMs } = stats;
-  return { isFile: stats.isFile(), uid, size, storedBytes: blocks * 512, changedAt: Math.floor(mtimeMs) };
+  const { uid, size, blocks, ctimeMs, mtimeMs } = stats;
+  return {
+    isFile: stats.isFile(),
+    uid,
+    size,
+    storedBytes: blocks * 512,
+    changedAt: Math.floor(mtimeMs),
+    ctimeMs,
+    mtimeMs,
+  };
 }
 
 function isAbsent(error: unknown): boolean {

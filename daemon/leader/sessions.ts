@@ -4,6 +4,7 @@ import type { Logger } from "../../runtime/logger.ts";
 import { jobId, nodeId } from "../../model/ids.ts";
 import type { JobId, NodeId, Session } from "../../model/ids.ts";
 import { activeAttempt } from "../../model/job/job.ts";
+import { maskOfJob } from "../orders/open-masked-values.ts";
 import { parseMetricReading, parsePartReport } from "../../model/schemas.ts";
 import type { FromAgent__Output } from "../../proto/gen/gpumesh/v1/FromAgent.ts";
 import type { FromLeader } from "../../proto/gen/gpumesh/v1/FromLeader.ts";
@@ -337,7 +338,7 @@ export class Sessions {
         attempt: status.attempt,
         fence,
         node: line.node,
-        report: report.value,
+        report: maskOfJob(store.view(), store.view().liveJob(job)).report(report.value),
         ...(report.value.kind === "stopped" && sumGpuTimes(line.gpuMeter.timeOf(job, status.attempt))),
         ...(startsWithReport(store.view(), job, report.value) && { thenStart: true as const }),
       } as const;

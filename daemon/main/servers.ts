@@ -27,9 +27,8 @@ import { userCertificates } from "../api/users/user-certificates.ts";
 import type { ApiContext } from "../api/api-context.ts";
 import type { LeaderCalls } from "../api/leader-calls.ts";
 import { serveOwnJob } from "../api/jobs/own-job.ts";
-import { writeChunks } from "../api/jobs/read-log.ts";
 import type { PeerDiscovery } from "../mesh/members/peer-discovery.ts";
-import { abortedBy } from "../mesh/server-streams.ts";
+import { abortedBy, writeAll } from "../mesh/server-streams.ts";
 import { peerIdentity, SERVER_OPTIONS } from "../mesh/tls/channels.ts";
 import { serveRelay } from "../mesh/relay.ts";
 import { answerPings } from "../mesh/witness/witness.ts";
@@ -169,7 +168,7 @@ function peerService(options: ServersOptions): PeerHandlers {
     },
     Admit: inTurn(joinHandler(context, () => null)),
     ReadHeldLog: (call) => {
-      writeChunks(heldLog(options, call.request, abortedBy(call)), call).catch((error: unknown) =>
+      writeAll(heldLog(options, call.request, abortedBy(call)), call).catch((error: unknown) =>
         call.emit("error", callErrorOf(error)),
       );
     },

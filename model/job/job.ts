@@ -14,6 +14,7 @@ import type { CheckpointRecord } from "./checkpoint.ts";
 import type { JobId, NodeId } from "../ids.ts";
 import type { IndexSet } from "../index-set.ts";
 import type { NetworkSurvey } from "../node/network-survey.ts";
+import type { Secret } from "../secrets/secret.ts";
 import type { Hang } from "./hang.ts";
 import type { JobHold } from "./job-change.ts";
 import type { MetricReading } from "../metrics/metric.ts";
@@ -455,6 +456,8 @@ export interface JobRecord extends Submission {
   readonly warnings?: readonly JobWarning[];
   /** Only for a task of a map that has succeeded or failed. */
   readonly failedItems?: number;
+  /** The secrets that an update took from it after so many attempts, whose output may have them. */
+  readonly formerSecrets?: readonly (Secret & { readonly attempts: number })[];
   /** Absent if it never hung. */
   readonly hang?: Hang;
   readonly idle?: IdleWarning;

@@ -82,6 +82,8 @@ import type { GetCaRotationRequest as _gpumesh_v1_GetCaRotationRequest, GetCaRot
 import type { GetGpuHistoryRequest as _gpumesh_v1_GetGpuHistoryRequest, GetGpuHistoryRequest__Output as _gpumesh_v1_GetGpuHistoryRequest__Output } from './gpumesh/v1/GetGpuHistoryRequest.ts';
 import type { GetJobRequest as _gpumesh_v1_GetJobRequest, GetJobRequest__Output as _gpumesh_v1_GetJobRequest__Output } from './gpumesh/v1/GetJobRequest.ts';
 import type { GetJobSchemaRequest as _gpumesh_v1_GetJobSchemaRequest, GetJobSchemaRequest__Output as _gpumesh_v1_GetJobSchemaRequest__Output } from './gpumesh/v1/GetJobSchemaRequest.ts';
+import type { GetMaskedValuesReply as _gpumesh_v1_GetMaskedValuesReply, GetMaskedValuesReply__Output as _gpumesh_v1_GetMaskedValuesReply__Output } from './gpumesh/v1/GetMaskedValuesReply.ts';
+import type { GetMaskedValuesRequest as _gpumesh_v1_GetMaskedValuesRequest, GetMaskedValuesRequest__Output as _gpumesh_v1_GetMaskedValuesRequest__Output } from './gpumesh/v1/GetMaskedValuesRequest.ts';
 import type { GetMeshRequest as _gpumesh_v1_GetMeshRequest, GetMeshRequest__Output as _gpumesh_v1_GetMeshRequest__Output } from './gpumesh/v1/GetMeshRequest.ts';
 import type { GetPoolFileReply as _gpumesh_v1_GetPoolFileReply, GetPoolFileReply__Output as _gpumesh_v1_GetPoolFileReply__Output } from './gpumesh/v1/GetPoolFileReply.ts';
 import type { GetPoolFileRequest as _gpumesh_v1_GetPoolFileRequest, GetPoolFileRequest__Output as _gpumesh_v1_GetPoolFileRequest__Output } from './gpumesh/v1/GetPoolFileRequest.ts';
@@ -402,6 +404,8 @@ export interface ProtoGrpcType {
       GetGpuHistoryRequest: MessageTypeDefinition<_gpumesh_v1_GetGpuHistoryRequest, _gpumesh_v1_GetGpuHistoryRequest__Output>
       GetJobRequest: MessageTypeDefinition<_gpumesh_v1_GetJobRequest, _gpumesh_v1_GetJobRequest__Output>
       GetJobSchemaRequest: MessageTypeDefinition<_gpumesh_v1_GetJobSchemaRequest, _gpumesh_v1_GetJobSchemaRequest__Output>
+      GetMaskedValuesReply: MessageTypeDefinition<_gpumesh_v1_GetMaskedValuesReply, _gpumesh_v1_GetMaskedValuesReply__Output>
+      GetMaskedValuesRequest: MessageTypeDefinition<_gpumesh_v1_GetMaskedValuesRequest, _gpumesh_v1_GetMaskedValuesRequest__Output>
       GetMeshRequest: MessageTypeDefinition<_gpumesh_v1_GetMeshRequest, _gpumesh_v1_GetMeshRequest__Output>
       GetPoolFileReply: MessageTypeDefinition<_gpumesh_v1_GetPoolFileReply, _gpumesh_v1_GetPoolFileReply__Output>
       GetPoolFileRequest: MessageTypeDefinition<_gpumesh_v1_GetPoolFileRequest, _gpumesh_v1_GetPoolFileRequest__Output>

@@ -69,6 +69,8 @@ import type { FromAgent as _gpumesh_v1_FromAgent, FromAgent__Output as _gpumesh_
 import type { FromLeader as _gpumesh_v1_FromLeader, FromLeader__Output as _gpumesh_v1_FromLeader__Output } from './gpumesh/v1/FromLeader.ts';
 import type { GetJobRequest as _gpumesh_v1_GetJobRequest, GetJobRequest__Output as _gpumesh_v1_GetJobRequest__Output } from './gpumesh/v1/GetJobRequest.ts';
 import type { GetJobSchemaRequest as _gpumesh_v1_GetJobSchemaRequest, GetJobSchemaRequest__Output as _gpumesh_v1_GetJobSchemaRequest__Output } from './gpumesh/v1/GetJobSchemaRequest.ts';
+import type { GetMaskedValuesReply as _gpumesh_v1_GetMaskedValuesReply, GetMaskedValuesReply__Output as _gpumesh_v1_GetMaskedValuesReply__Output } from './gpumesh/v1/GetMaskedValuesReply.ts';
+import type { GetMaskedValuesRequest as _gpumesh_v1_GetMaskedValuesRequest, GetMaskedValuesRequest__Output as _gpumesh_v1_GetMaskedValuesRequest__Output } from './gpumesh/v1/GetMaskedValuesRequest.ts';
 import type { GetSweepRequest as _gpumesh_v1_GetSweepRequest, GetSweepRequest__Output as _gpumesh_v1_GetSweepRequest__Output } from './gpumesh/v1/GetSweepRequest.ts';
 import type { GitCommit as _gpumesh_v1_GitCommit, GitCommit__Output as _gpumesh_v1_GitCommit__Output } from './gpumesh/v1/GitCommit.ts';
 import type { Goodput as _gpumesh_v1_Goodput, Goodput__Output as _gpumesh_v1_Goodput__Output } from './gpumesh/v1/Goodput.ts';
@@ -353,6 +355,8 @@ export interface ProtoGrpcType {
       FromLeader: MessageTypeDefinition<_gpumesh_v1_FromLeader, _gpumesh_v1_FromLeader__Output>
       GetJobRequest: MessageTypeDefinition<_gpumesh_v1_GetJobRequest, _gpumesh_v1_GetJobRequest__Output>
       GetJobSchemaRequest: MessageTypeDefinition<_gpumesh_v1_GetJobSchemaRequest, _gpumesh_v1_GetJobSchemaRequest__Output>
+      GetMaskedValuesReply: MessageTypeDefinition<_gpumesh_v1_GetMaskedValuesReply, _gpumesh_v1_GetMaskedValuesReply__Output>
+      GetMaskedValuesRequest: MessageTypeDefinition<_gpumesh_v1_GetMaskedValuesRequest, _gpumesh_v1_GetMaskedValuesRequest__Output>
       GetSweepRequest: MessageTypeDefinition<_gpumesh_v1_GetSweepRequest, _gpumesh_v1_GetSweepRequest__Output>
       GitCommit: MessageTypeDefinition<_gpumesh_v1_GitCommit, _gpumesh_v1_GitCommit__Output>
       Goodput: MessageTypeDefinition<_gpumesh_v1_Goodput, _gpumesh_v1_Goodput__Output>

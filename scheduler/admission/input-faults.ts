@@ -4,6 +4,8 @@ import { countIndexes } from "../../model/index-set.ts";
 import type { ArrayShape, JobSpec } from "../../model/job/job.ts";
 import type { Sweep } from "../../model/job/sweep.ts";
 import { bestTrial } from "../../model/job/trial-ranking.ts";
+import { mayPrintCredentialsIntoFiles } from "../../model/secrets/masked-values.ts";
+import { findSubmitter } from "../../state/change-target.ts";
 import type { StateView } from "../../state/state-view.ts";
 import { isOver } from "../../state/sweep-outcome.ts";
 
@@ -25,11 +27,13 @@ export function findSample(view: StateView, id: JobId) {
   return bestTrial(trials) ?? trials.find(({ removed }) => removed === undefined);
 }
 
-/** A fault for each job of `inputsFrom` that has no files to give. */
-export function inputFaults(view: StateView, inputs: readonly Input[]): readonly Fault[] {
+/** A fault for each job of `inputsFrom` that has no files to give to this user. */
+export function inputFaults(view: StateView, inputs: readonly Input[], user: string): readonly Fault[] {
   return inputs.flatMap((input, nth) => {
     const fault =
-      "id" in input ? sourceFault(view, input.id, input.sample) : filesFault(input.spec.name, input);
+      "id" in input
+        ? (sourceFault(view, input.id, input.sample) ?? secretFault(view, input.id, input.sample, user))
+        : filesFault(input.spec.name, input);
     return fault === null ? [] : { path: `inputsFrom[${nth}]`, ...fault };
   });
 }
@@ -47,6 +51,20 @@ function sourceFault(view: StateView, id: JobId, spec: JobSpec | undefined): Omi
     };
   if ("together" in source) return filesFault(id, { spec: source.spec, array: source });
   return spec === undefined ? null : filesFault(id, { spec, array: null });
+}
+
+function secretFault(
+  view: StateView,
+  id: JobId,
+  sample: JobSpec | undefined,
+  user: string,
+): Omit<Fault, "path"> | null {
+  const [spec, owner] = [sample ?? view.array(id)?.spec, findSubmitter(view, id)];
+  if (owner === user || spec === undefined || !mayPrintCredentialsIntoFiles(spec)) return null;
+  return {
+    found: `job ${id}, a batch script whose output may hold secrets of ${owner}`,
+    allowed: `a job of your own; or fetch its files, and upload those that you need: gpumesh job files get ${id}`,
+  };
 }
 
 function sweepFault(view: StateView, sweep: Sweep, spec: JobSpec | undefined): Omit<Fault, "path"> | null {

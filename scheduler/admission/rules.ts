@@ -51,7 +51,7 @@ export const RIGHTS = {
 
 /** Each gives the faults that keep the job from running. */
 export const RULES = {
-  inputs: ({ view, inputs }) => inputFaults(view, inputs),
+  inputs: ({ view, inputs, submittedBy }) => inputFaults(view, inputs, submittedBy),
   deadline: ({ spec, now }) => deadlineFaults(spec, now),
   timeLimit: ({ view, spec }) => timeLimitFaults(view.mesh, spec),
   priority: ({ view, spec, isPriorityGranted }) => (isPriorityGranted ? [] : priorityFaults(view.mesh, spec)),

@@ -86,8 +86,23 @@ export function updateJobs(
 function updatedJob(job: JobRecord, update: JobUpdate): JobRecord {
   const { pool, begin, after } = update;
   if (job.state.kind !== "queued") return { ...job, spec: updatedSpec(job.spec, forStarted(update)) };
-  const updated = { ...job, spec: updatedSpec(job.spec, update) };
+  const spec = updatedSpec(job.spec, update);
+  const updated = { ...job, spec, ...noteFormerSecrets(job, spec) };
   return (pool ?? begin ?? after) === undefined ? updated : withoutReservation(updated);
+}
+
+/** Of several updates between two attempts, only the first takes a value that an attempt has had. */
+function noteFormerSecrets(
+  { spec, attempts, formerSecrets = [] }: JobRecord,
+  { secrets = [] }: JobRecord["spec"],
+): Pick<JobRecord, "formerSecrets"> {
+  const staying = new Set(secrets.map((secret) => JSON.stringify(secret)));
+  const noted = new Set(formerSecrets.filter((one) => one.attempts === attempts).map(({ name }) => name));
+  const gone = (spec.secrets ?? []).filter(
+    (one) => !staying.has(JSON.stringify(one)) && !noted.has(one.name),
+  );
+  if (attempts === 0 || gone.length === 0) return {};
+  return { formerSecrets: [...formerSecrets, ...gone.map((secret) => ({ ...secret, attempts }))] };
 }
 
 /** Why the target cannot take the update in its present state; null if it can. */

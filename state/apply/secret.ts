@@ -1,5 +1,6 @@
 import type { ApplyResult, SetSecret } from "../../model/command.ts";
 import type { PoolSettings, PoolsSettings } from "../../model/pool/pool.ts";
+import { replaceSecrets } from "../../model/secrets/former-secrets.ts";
 import { isPersonal, nameHolder, splitSecretName } from "../../model/secrets/personal.ts";
 import type { KeptSecret } from "../../model/secrets/secret.ts";
 import { putPools, secretsOfPool } from "./pool.ts";
@@ -37,7 +38,7 @@ export function setSecret(state: State, command: SetSecret, index: number): Appl
           "impossible",
           `cannot remove the secret ${name}: pool ${pool} uses it; change the pool's settings first`,
         );
-      state.setMesh({ ...mesh, secrets: others });
+      state.setMesh({ ...mesh, ...replaceSecrets(mesh, others) });
       return APPLIED;
     }
     const secrets = [...others, { name, sealed, ...(workspace && { workspace }), setBy, setAt }];
@@ -49,7 +50,10 @@ export function setSecret(state: State, command: SetSecret, index: number): Appl
     ]);
     putPools(state, {
       ...mesh,
-      secrets: secrets.toSorted((a, b) => (a.name < b.name ? -1 : 1)),
+      ...replaceSecrets(
+        mesh,
+        secrets.toSorted((a, b) => (a.name < b.name ? -1 : 1)),
+      ),
       ...(mesh.pools && { pools: Object.fromEntries(pools) as PoolsSettings }),
     });
     return APPLIED;

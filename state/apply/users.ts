@@ -1,5 +1,6 @@
 import type { ApplyResult } from "../../model/command.ts";
 import { defined } from "../../model/defined.ts";
+import { replaceSecrets } from "../../model/secrets/former-secrets.ts";
 import { nameHolder, splitSecretName } from "../../model/secrets/personal.ts";
 import { whyNotForLogin, whyUsedUp } from "../../model/tokens/join-token.ts";
 import type { LogIn, RemovePerson, SetPerson } from "../../model/users/user-command.ts";
@@ -73,7 +74,12 @@ function endTokensOf(state: State, name: string): void {
   const subscriptions = mesh?.subscriptions?.filter((one) => one.name !== personalName(name, one.name));
   const holder = nameHolder(mesh, name);
   const secrets = mesh?.secrets?.filter((secret) => splitSecretName(secret.name).holder !== holder);
-  if (mesh !== null) state.setMesh({ ...mesh, ...defined({ apiTokens, subscriptions, secrets }) });
+  if (mesh !== null)
+    state.setMesh({
+      ...mesh,
+      ...defined({ apiTokens, subscriptions }),
+      ...(secrets && replaceSecrets(mesh, secrets)),
+    });
 }
 
 /** The user with a role for this workspace only. Null is for all, undefined for the present one. */

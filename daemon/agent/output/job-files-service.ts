@@ -53,7 +53,13 @@ export class JobFilesService {
   }
 
   async *read(request: ReadJobFileRequest__Output): AsyncGenerator<FilePiece, void> {
-    yield* readJobFile(this.#places, this.#part(request).entry, request.path, request.offset);
+    yield* readJobFile(
+      this.#places,
+      this.#part(request).entry,
+      request.path,
+      request.offset,
+      request.writtenOnly,
+    );
   }
 
   #part({ jobId: job, attempt }: { readonly jobId: number; readonly attempt: number }): PartRunner {

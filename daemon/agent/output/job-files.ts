@@ -132,6 +132,7 @@ export async function* readJobFile(
   entry: AssignedEntry,
   path: string,
   start: number,
+  writtenOnly = false,
 ): AsyncGenerator<FilePiece, void> {
   const { folders, owner, user } = writtenFolders(places, entry);
   const folder = folders.find(({ name }) => path.startsWith(`${name}/`));
@@ -149,7 +150,12 @@ export async function* readJobFile(
     throw new Error(describeDenial("folder"));
   if (file === null) throw new Error(`job ${entry.job} has no file ${path} on this node`);
   try {
-    const { size } = await file.facts();
+    const { size, ctimeMs } = await file.facts();
+    const mark = writtenOnly ? folder.newerThan : undefined;
+    if (mark !== undefined && ctimeMs <= ((await files.look(mark))?.mtimeMs ?? Infinity))
+      throw new Error(
+        `job ${entry.job} has not written ${path}: only its user and operators get uploaded files`,
+      );
     for (let offset = start; ;) {
       const data = await file.read(offset, PIECE_BYTES);
       if (data.length === 0) return;

@@ -4,7 +4,9 @@ import { afterEach, expect, it } from "vitest";
 import type { CommandExit } from "../../executor/executor.ts";
 import { cleanUp, temporaryFolder } from "../testing/agent.fixture.ts";
 import { reportedExit } from "./command-exit.ts";
+import { PartSecrets } from "./part-secrets.ts";
 
+const NONE = new PartSecrets({ environment: [] });
 const exit: CommandExit = {
   code: 127,
   signal: null,
@@ -32,12 +34,32 @@ it.each<[string, Partial<CommandExit>, string, string | null]>([
 ])("explains a command that failed: %s", async (_, change, stderr, reason) => {
   const stderrPath = join(temporaryFolder(), "stderr.txt");
   writeFileSync(stderrPath, `${"x".repeat(10_000)}\n${stderr}`);
-  const reported = await reportedExit("task-0", { ...exit, ...change }, { stderrPath, owner: null }, true);
+  const reported = await reportedExit(
+    "task-0",
+    { ...exit, ...change },
+    { stderrPath, owner: null },
+    true,
+    NONE,
+  );
   expect(reported.reason).toBe(reason);
 });
 
+it.each([
+  ["masked, once the order has its value", { KEY: "made-up-key" }, "no ***********"],
+  ["not quoted, if the order has no value", null, null],
+])("after a restart of the daemon, output with a secret is %s", async (_, values, reason) => {
+  const log = { stderrPath: join(temporaryFolder(), "stderr.txt"), owner: null };
+  writeFileSync(log.stderrPath, "no made-up-key\n");
+  const secrets = new PartSecrets({ environment: [], secrets: [{ name: "KEY", sealed: "" }] });
+  const reported = reportedExit("task-0", { ...exit, code: 1 }, log, true, secrets);
+  secrets.tell(values && { values, fault: "", registryPassword: "", volumes: {} });
+  expect((await reported).reason).toBe(reason);
+});
+
 it("gives no reason if the file does not exist", async () => {
-  expect(await reportedExit("task-0", exit, { stderrPath: "/no/such/file", owner: null }, true)).toEqual({
+  expect(
+    await reportedExit("task-0", exit, { stderrPath: "/no/such/file", owner: null }, true, NONE),
+  ).toEqual({
     command: "task-0",
     code: 127,
     endedBy: "itself",

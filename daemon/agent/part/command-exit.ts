@@ -3,7 +3,9 @@ import type { ReportedExit } from "../../../model/job/job.ts";
 import { IO_ERROR_EXIT_CODE } from "../../../model/job/part-report.ts";
 import { OutageError } from "../../executor/containers/outage.ts";
 import { ExecutorError, type CommandExit } from "../../executor/executor.ts";
+import { Mask } from "../../../runtime/mask.ts";
 import { causeIn } from "./cause-in.ts";
+import type { PartSecrets } from "./part-secrets.ts";
 import { openOutput, type CommandLog } from "../../artifacts/logs/output-file.ts";
 
 /** The code with which `docker run` says that it could not start a command. */
@@ -26,12 +28,14 @@ export async function reportedExit(
   exit: CommandExit,
   log: Stderr,
   isTask: boolean,
+  secrets: Pick<PartSecrets, "awaitMask">,
 ): Promise<ReportedExit> {
   const { code, endedBy } = exit;
   const couldNotRun = code === 126 || code === 127;
   if (exit.reason !== null || endedBy !== "itself" || code === 0 || !(isTask || couldNotRun))
     return { command, code, endedBy, reason: exit.reason };
-  const tail = await readTail(log).catch(() => "");
+  const mask = await secrets.awaitMask();
+  const tail = mask === null ? "" : await readTail(log, mask).catch(() => "");
   const cause = couldNotRun ? complaintIn(tail) : causeIn(tail, exit.signal);
   return { command, code, endedBy, reason: cause?.slice(0, REASON_LENGTH_MAX) ?? null };
 }
@@ -65,12 +69,16 @@ function complaintIn(text: string): string | null {
 }
 
 /** The end of what a command has written to standard error. */
-export async function readTail({ stderrPath, owner }: Stderr): Promise<string> {
+export async function readTail({ stderrPath, owner }: Stderr, mask = new Mask([])): Promise<string> {
   const file = await openOutput(stderrPath, owner);
   if (file === null) return "";
   try {
     const { size } = await file.facts();
-    return (await file.read(Math.max(0, size - TAIL_BYTES_MAX), TAIL_BYTES_MAX)).toString("utf8");
+    const bytes = TAIL_BYTES_MAX + mask.reachBytes;
+    return mask
+      .ending(await file.read(Math.max(0, size - bytes), bytes))
+      .subarray(-TAIL_BYTES_MAX)
+      .toString("utf8");
   } finally {
     await file.close();
   }

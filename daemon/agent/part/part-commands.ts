@@ -189,7 +189,7 @@ export class PartCommands {
     this.#recorded.set(name, exit);
     const log = { ...this.#outputFiles(name), owner: this.#plan.owner };
     const isTask = this.task(name) !== undefined;
-    const plain = await reportedExit(name, exit, log, isTask);
+    const plain = await reportedExit(name, exit, log, isTask, this.#secrets);
     if (!isTask) return plain;
     const reported = withAdvice(plain, this.#spec, this.#plan.setup.user);
     if (this.#spec.items === undefined) return reported;

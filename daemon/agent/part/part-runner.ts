@@ -176,8 +176,9 @@ export class PartRunner implements GpuHolder {
         : (this.#preparation.warning ?? this.#tcp.warning);
     const text = this.#preparation.activity ?? warning;
     const preparationIdleMs = this.#preparation.idleMs;
-    if (preparationIdleMs > 0) return { text: text ?? "is checking the job's programs", preparationIdleMs };
-    return text === null ? this.#hangs.activity : { text, stillSinceMs: 0 };
+    if (preparationIdleMs > 0)
+      return this.secrets.mask({ text: text ?? "is checking the job's programs", preparationIdleMs });
+    return this.secrets.mask(text === null ? this.#hangs.activity : { text, stillSinceMs: 0 });
   }
 
   /** For how long its ranks have written no output; null before the start, and without GPUs. */
@@ -522,7 +523,7 @@ export class PartRunner implements GpuHolder {
     const noResults = await hasNoResults(this.#context, this.#entry);
     await this.#write({
       ...this.#entry,
-      ...outcome,
+      ...this.secrets.mask(outcome),
       kind: "stopped",
       ...(noRankBegan && { noRankBegan }),
       ...(noResults && { noResults }),
@@ -619,7 +620,7 @@ export class PartRunner implements GpuHolder {
   /** Drops a report that comes too late. */
   #setReport(report: PartReport): void {
     if (!this.#mayReport(report.kind)) return;
-    this.#report = report;
+    this.#report = this.secrets.mask(report);
     this.#context.onReport();
   }
 

@@ -1,7 +1,15 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import type { JobSpec } from "../../../model/job/job.ts";
+import { listMaskedValues } from "../../../model/secrets/masked-values.ts";
 import { secretsIn } from "../../../model/secrets/secret.ts";
 import type { Secrets__Output } from "../../../proto/gen/gpumesh/v1/Secrets.ts";
 import type { RegistryLogin } from "../../executor/executor.ts";
+import { Mask } from "../../../runtime/mask.ts";
+
+/** How long the exit of an adopted command waits for the leader's first order. */
+const ORDER_WAIT_MS_MAX = 10_000;
+
+type Spec = Pick<JobSpec, "environment" | "secrets" | "container" | "volumes">;
 
 /**
  * The values of a job's secrets on this node. They are only in memory: a restarted daemon gets them again with the
@@ -9,17 +17,41 @@ import type { RegistryLogin } from "../../executor/executor.ts";
  */
 export class PartSecrets {
   readonly #username: string | undefined;
-  #told: Secrets__Output | null;
+  readonly #spec: Spec;
+  readonly #ordered = Promise.withResolvers<void>();
+  /** Of all orders, because a stored secret may have been replaced between two. */
+  readonly #masked = new Set<string>();
+  #mask: Mask | null = null;
+  #told: Secrets__Output | null = null;
 
-  constructor(spec: Pick<JobSpec, "secrets" | "container" | "volumes">) {
+  constructor(spec: Spec) {
+    this.#spec = spec;
     this.#username = spec.container?.login?.username;
-    const none = { values: {}, fault: "", registryPassword: "", volumes: {} };
-    this.#told = secretsIn(spec).length === 0 ? none : null;
+    if (secretsIn(spec).length === 0) this.tell({ values: {}, fault: "", registryPassword: "", volumes: {} });
   }
 
   /** Takes the secrets of an order; null if the order has none. */
   tell(secrets: Secrets__Output | null): void {
     this.#told = secrets ?? this.#told;
+    this.#ordered.resolve();
+    if (secrets === null || secrets.fault) return;
+    const { values, registryPassword, volumes } = secrets;
+    const { credentials, others } = listMaskedValues(this.#spec, ({ name }) => [values[name] ?? ""]);
+    for (const value of [...credentials, ...others, registryPassword, ...Object.values(volumes)])
+      this.#masked.add(value);
+    this.#mask = new Mask([...this.#masked]);
+  }
+
+  /** As `Mask.report`. */
+  mask<Report>(report: Report): Report {
+    return this.#mask === null ? report : this.#mask.report(report);
+  }
+
+  /** Null if the values do not come. Then nothing of the job's output may be quoted. */
+  async awaitMask(): Promise<Mask | null> {
+    if (this.#mask === null)
+      await Promise.race([this.#ordered.promise, sleep(ORDER_WAIT_MS_MAX, undefined, { ref: false })]);
+    return this.#mask;
   }
 
   get areKnown(): boolean {

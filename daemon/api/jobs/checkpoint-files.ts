@@ -1,4 +1,4 @@
-import { type ClientReadableStream, status, type ServerWritableStream } from "@grpc/grpc-js";
+import { type ClientReadableStream, status } from "@grpc/grpc-js";
 import type { HeldCheckpointRequest } from "../../../proto/gen/gpumesh/v1/HeldCheckpointRequest.ts";
 import type { JobFiles } from "../../../proto/gen/gpumesh/v1/JobFiles.ts";
 import type { ListJobFilesRequest__Output } from "../../../proto/gen/gpumesh/v1/ListJobFilesRequest.ts";
@@ -15,11 +15,11 @@ const HOLDERS_MAX = 16;
  * Lists the newest checkpoint of a job. The reply identifies each part by its root hash and its holders, so that its files can
  * still be read when the job's record has only newer ones.
  */
-export async function listCheckpoint(
+export async function* listCheckpoint(
   neighbours: Neighbours,
-  call: ServerWritableStream<ListJobFilesRequest__Output, JobFiles>,
-): Promise<void> {
-  const { jobId, checkpointName } = call.request;
+  { jobId, checkpointName, writtenOnly }: ListJobFilesRequest__Output & { readonly writtenOnly: boolean },
+  signal: AbortSignal,
+): AsyncGenerator<JobFiles, void> {
   const { checkpoints } = await locateFiles(neighbours, jobId);
   const newest = checkpoints.findLast(({ name }) => name === (checkpointName ?? name));
   const { parts = [], snapshot } = newest ?? {};
@@ -28,28 +28,29 @@ export async function listCheckpoint(
 
   // The first of several trees has no files.
   for (const part of snapshot && parts.length > 1 ? parts.slice(1) : parts) {
-    const request = { jobId, tree: part.id, checkpointJson: JSON.stringify({ ...newest, parts: [part] }) };
+    const checkpointJson = JSON.stringify({ ...newest, parts: [part] });
+    const request = { jobId, tree: part.id, checkpointJson, writtenOnly };
     const sources = part.nodes.map((node) =>
       sourceAt<JobFiles>(neighbours.peers, node, (peer) => peer.listHeldCheckpoint(request)),
     );
-    await relayFirst(sources, call, { checkpoint: [part.id, ...part.nodes].join(" ") }).catch(
-      (error: unknown) => {
-        throw refusal(
-          `the checkpoint of job ${jobId} cannot be read on ${part.nodes.join(" or ")}: ${callErrorOf(error).details}`,
-        );
-      },
-    );
+    try {
+      for await (const page of relayFirst(sources, signal))
+        yield { ...page, checkpoint: [part.id, ...part.nodes].join(" ") };
+    } catch (error) {
+      throw refusal(
+        `the checkpoint of job ${jobId} cannot be read on ${part.nodes.join(" or ")}: ${callErrorOf(error).details}`,
+      );
+    }
   }
-  call.end();
 }
 
 /** Passes on the answer of a holder of a checkpoint that `listCheckpoint` has listed. */
-export async function relayFromHolder<Reply>(
+export async function* relayFromHolder<Reply>(
   neighbours: Neighbours,
-  call: ServerWritableStream<ReadJobFileRequest__Output, Reply>,
+  { jobId, checkpoint, path, offset, writtenOnly }: ReadJobFileRequest__Output,
+  signal: AbortSignal,
   ask: (peer: PeerClient, request: HeldCheckpointRequest) => ClientReadableStream<NoInfer<Reply>>,
-): Promise<void> {
-  const { jobId, checkpoint, path, offset } = call.request;
+): AsyncGenerator<Reply, void> {
   const [tree = "", ...listedHolders] = checkpoint.split(" ", 1 + HOLDERS_MAX);
   const step = (await locateFiles(neighbours, jobId)).checkpoints
     .map((one) => ({ ...one, parts: one.parts.filter(({ id }) => id === tree) }))
@@ -62,10 +63,12 @@ export async function relayFromHolder<Reply>(
     checkpointJson: step === undefined ? "" : JSON.stringify(step),
     path,
     offset,
+    writtenOnly,
   };
-  const sources = holders.map((node) => sourceAt(neighbours.peers, node, (peer) => ask(peer, request)));
-  await relayFirst(sources, call);
-  call.end();
+  const sources = holders.map((node) =>
+    sourceAt<Reply>(neighbours.peers, node, (peer) => ask(peer, request)),
+  );
+  yield* relayFirst<Reply>(sources, signal);
 }
 
 function refusal(reason: string): CallError {

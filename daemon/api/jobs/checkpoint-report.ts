@@ -5,6 +5,8 @@ import { JOB_WARNING_KINDS } from "../../../model/job/job-warning.ts";
 import { choosePartners } from "../../../state/artifacts/partners.ts";
 import { replicaCandidates } from "../../../state/artifacts/placement.ts";
 import { isGone } from "../../../state/finish.ts";
+import { given } from "../../../model/defined.ts";
+import { maskOfJob } from "../../orders/open-masked-values.ts";
 import { freshStore, resultOf, type ApiContext } from "../api-context.ts";
 import { noteCheckpoint } from "./job-calls.ts";
 import { findOwnAttempt } from "./own-job.ts";
@@ -19,6 +21,8 @@ export async function takeCheckpointReport(
 ): Promise<ReportCheckpointReply> {
   const store = await freshStore(context);
   const { job, attempt } = findOwnAttempt(store.view(), request, caller);
+  const shorten = (text: string): string =>
+    maskOfJob(store.view(), job).text(text).slice(0, PROBLEM_LENGTH_MAX);
   if (request.stepJson !== "") await noteCheckpoint(context, request);
   if (request.isUnread) {
     const change = { kind: "unread", attempt: attempt.number } as const;
@@ -33,18 +37,18 @@ export async function takeCheckpointReport(
     const change = {
       kind: request.isDamaged ? "damaged" : "problem",
       attempt: attempt.number,
-      problem: request.problem.slice(0, PROBLEM_LENGTH_MAX),
+      problem: shorten(request.problem),
     } as const;
     await resultOf(store.propose({ kind: "noteCheckpoint", at: context.now(), job: job.id, change }));
   }
   for (const kind of FOLDER_WARNING_KINDS) {
-    const text = request.folderWarnings[kind]?.slice(0, PROBLEM_LENGTH_MAX);
+    const text = given(request.folderWarnings[kind], shorten);
     if (text === undefined) continue;
     const folderWarning = { kind, attempt: attempt.number, text };
     await resultOf(store.propose({ kind: "noteCheckpoint", at: context.now(), job: job.id, folderWarning }));
   }
   for (const kind of JOB_WARNING_KINDS) {
-    const text = request.warnings[kind]?.slice(0, PROBLEM_LENGTH_MAX).replaceAll("\n", " ");
+    const text = given(request.warnings[kind], shorten)?.replaceAll("\n", " ");
     if (text === undefined) continue;
     const warning = { kind, attempt: attempt.number, node: caller, text };
     await resultOf(store.propose({ kind: "noteCheckpoint", at: context.now(), job: job.id, warning }));

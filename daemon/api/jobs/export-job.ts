@@ -9,6 +9,7 @@ import { jobId } from "../../../model/ids.ts";
 import { toExportFile, type ExportTarget } from "../../../model/job/export.ts";
 import type { JobRecord } from "../../../model/job/job.ts";
 import { lookUpDefaults } from "../../../model/pool/pool-rules.ts";
+import { mayHaveMaskedValues } from "../../../model/secrets/masked-values.ts";
 import type { Principal } from "../../../model/users/principal.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { ownerOfJob } from "../../security/sealing.ts";
@@ -18,6 +19,7 @@ import { Admitter } from "./admit.ts";
 import { sampleTrials, unwrap } from "./change-job.ts";
 import { ExportCheck } from "./export-check.ts";
 import { findAny } from "./job-calls.ts";
+import { mayGetUploads } from "./job-reader.ts";
 import { withSecrets } from "./job-secrets.ts";
 
 export async function exportJob(
@@ -39,7 +41,15 @@ export async function exportJob(
 }
 
 async function admitTarget(context: ApiContext, request: ExportJobRequest__Output, by: Principal) {
-  const { requestId, spec } = await loadSample(storeOf(context), request.jobId);
+  const { requestId, spec, submittedBy } = await loadSample(storeOf(context), request.jobId);
+  const hidden =
+    (submittedBy !== by.name && mayHaveMaskedValues(spec) && "secrets") ||
+    (!mayGetUploads(by, submittedBy) && spec.code && spec.checkpoint && "uploaded files");
+  if (hidden)
+    throw new CallError(
+      status.PERMISSION_DENIED,
+      `an export of job ${request.jobId} may hold ${hidden} of ${submittedBy}; ask ${submittedBy}, or fetch its files without them: gpumesh job files get ${request.jobId}`,
+    );
   const asked = readTarget(context, request, ownerOfJob(requestId));
   const outcome =
     "length" in asked
@@ -64,7 +74,10 @@ function readTarget(
 }
 
 /** The job, the array, or a trial of the sweep. Other trials may have other pools, so each order checks the use of an identity again. */
-async function loadSample(store: Store, id: number): Promise<Pick<JobRecord, "requestId" | "spec">> {
+async function loadSample(
+  store: Store,
+  id: number,
+): Promise<Pick<JobRecord, "requestId" | "spec" | "submittedBy">> {
   const found = store.view().sweeps.get(jobId(id)) ?? findAny(store, id);
   const refusal = (why: string) => new CallError(status.FAILED_PRECONDITION, `job ${id} ${why}`);
   if (found.removed !== undefined) throw refusal("was removed, with its files");
@@ -75,5 +88,5 @@ async function loadSample(store: Store, id: number): Promise<Pick<JobRecord, "re
       : (await store.wholeJob(found))?.spec;
   if (spec === undefined)
     throw refusal(`has lost its details; fetch its files yourself: gpumesh job files get ${id}`);
-  return { requestId: found.requestId, spec };
+  return { requestId: found.requestId, spec, submittedBy: found.submittedBy };
 }

@@ -12,6 +12,10 @@ import { parseJobSpec } from "../../../model/schemas.ts";
 import { peerKey } from "../../mesh/tls/channels.ts";
 import { resultSources } from "../../mesh/members/preferred.ts";
 import { CallError, callErrorOf } from "../../mesh/call-error.ts";
+import { abortedBy, waitForDrain, writeAll } from "../../mesh/server-streams.ts";
+import type { HeldLogChunk } from "../../../proto/gen/gpumesh/v1/HeldLogChunk.ts";
+import type { JobReader } from "./job-reader.ts";
+import { readMaskedFile } from "./masked-output.ts";
 import { refuseRemoved, type LogSource } from "./read-log.ts";
 import { listCheckpoint, relayFromHolder } from "./checkpoint-files.ts";
 import { locateFiles, type Neighbours } from "./locate-files.ts";
@@ -22,11 +26,13 @@ import { describeLostFiles, type ResultPart } from "../../../model/job/results.t
 /** Lists the files of an attempt over all its nodes. A node that does not answer is named. */
 export async function listJobFiles(
   neighbours: Neighbours,
-  job: Job,
+  { job, writtenOnly }: JobReader,
   call: ServerWritableStream<ListJobFilesRequest__Output, JobFiles>,
 ): Promise<void> {
   refuseRemoved(job);
-  if (call.request.checkpoint && !job.array) return listCheckpoint(neighbours, call);
+  const signal = abortedBy(call);
+  if (call.request.checkpoint && !job.array)
+    return writeAll(listCheckpoint(neighbours, { ...call.request, writtenOnly }, signal), call);
   const { number, nodes } = attemptOf(job, call.request);
   const request = { jobId: call.request.jobId, attempt: number };
   const spec = parseJobSpec(job.specJson ?? "");
@@ -34,11 +40,16 @@ export async function listJobFiles(
   const list = async (node: string): Promise<void> => {
     const origin = { node, attempt: number, startedEmpty };
     try {
-      const { hasMessages, loss } = await relayOwnOrCopy(neighbours, job, { attempt: number, node }, call, {
+      let [hasMessages, loss] = [false, ""];
+      const pages = relayOwnOrCopy<JobFiles>(neighbours, job, { attempt: number, node }, signal, {
         own: (peer) => peer.listHeldFiles(request),
         copy: (peer) => peer.listKeptFiles({ ...request, node }),
-        extra: origin,
+        onLoss: (lost) => (loss = lost),
       });
+      for await (const page of pages) {
+        hasMessages = true;
+        if (!call.write({ ...page, ...origin })) await waitForDrain(call);
+      }
       if (!hasMessages || loss !== "") call.write({ ...origin, files: [], fault: loss });
     } catch (error) {
       if (!call.cancelled) call.write({ ...origin, files: [], fault: callErrorOf(error).details });
@@ -51,40 +62,60 @@ export async function listJobFiles(
 /** Streams one file from the node that has it, or from one that keeps a copy. */
 export async function readJobFile(
   neighbours: Neighbours,
-  job: Job,
+  reader: JobReader,
   call: ServerWritableStream<ReadJobFileRequest__Output, FilePiece>,
 ): Promise<void> {
+  const { job, writtenOnly } = reader;
   refuseRemoved(job);
-  if (call.request.checkpoint !== "")
-    return relayFromHolder(neighbours, call, (peer, held) => peer.readHeldCheckpoint(held));
-  const request = resolveAttempt(job, call.request);
-  await relayOwnOrCopy(neighbours, job, request, call, {
-    own: (peer) => peer.readHeldFile(request),
-    copy: (peer) => peer.readKeptFile(request),
-    onRelayed: ({ data }) => {
-      request.offset += data?.length ?? 0;
-      request.withDigests = false;
-    },
-  });
-  call.end();
+  const signal = abortedBy(call);
+  const read = (offset: number): AsyncIterable<FilePiece, void> => {
+    const asked = { ...call.request, offset, writtenOnly };
+    if (asked.checkpoint !== "")
+      return relayFromHolder<FilePiece>(neighbours, asked, signal, (peer, held) =>
+        peer.readHeldCheckpoint(held),
+      );
+    const request = resolveAttempt(job, asked);
+    return relayOwnOrCopy<FilePiece>(neighbours, job, request, signal, {
+      own: (peer) => peer.readHeldFile(request),
+      copy: (peer) => peer.readKeptFile(request),
+      onRelayed: ({ data }) => {
+        request.offset += data?.length ?? 0;
+        request.withDigests = false;
+      },
+    });
+  };
+  await writeAll(readMaskedFile(await reader.mask(call.request.path), call.request.offset, read), call);
 }
 
 /** Has that node let the caller read the files from its transfer process. */
 export async function grantJobFiles(
   neighbours: Neighbours,
-  job: Job,
+  reader: JobReader,
   call: ServerWritableStream<ReadJobFileRequest__Output, TransferGrant>,
 ): Promise<void> {
+  const { job, writtenOnly } = reader;
   refuseRemoved(job);
-  const publicKey = peerKey(call);
-  if (call.request.checkpoint !== "")
-    return relayFromHolder(neighbours, call, (peer, checkpoint) =>
-      peer.grantFiles({ checkpoint, publicKey }),
+  const [publicKey, signal] = [peerKey(call), abortedBy(call)];
+  if (!(await reader.mask()).isEmpty)
+    throw new CallError(
+      status.FAILED_PRECONDITION,
+      `job ${call.request.jobId} has secrets, which a transfer does not mask; read its files with ReadJobFile`,
     );
+  if (call.request.checkpoint !== "") {
+    const grants = relayFromHolder<TransferGrant>(
+      neighbours,
+      { ...call.request, writtenOnly },
+      signal,
+      (peer, checkpoint) => peer.grantFiles({ checkpoint, publicKey }),
+    );
+    return writeAll(grants, call);
+  }
   const { jobId, attempt, node } = resolveAttempt(job, call.request);
-  const ask = (peer: PeerClient) => peer.grantFiles({ jobId, attempt, node, publicKey });
-  await relayOwnOrCopy(neighbours, job, { attempt, node }, call, { own: ask, copy: ask });
-  call.end();
+  const ask = (peer: PeerClient) => peer.grantFiles({ jobId, attempt, node, publicKey, writtenOnly });
+  await writeAll(
+    relayOwnOrCopy<TransferGrant>(neighbours, job, { attempt, node }, signal, { own: ask, copy: ask }),
+    call,
+  );
 }
 
 /** The request with the number of its attempt. Throws unless that has run on the node. */
@@ -97,40 +128,38 @@ function resolveAttempt(job: Job, request: ReadJobFileRequest__Output): ReadJobF
 
 /** Streams logs of ended attempts from the node that wrote them, or from one that keeps a copy. */
 export function endedLogs(neighbours: Neighbours): LogSource["endedLogs"] {
-  return async (job, node, request, call) => {
+  return (job, node) => (request, signal) => {
     const { attempt = 0, command = "", stream = "" } = request;
     const { parts = [] } = job.attempts?.find(({ number }) => number === attempt) ?? {};
     const gang = { nodes: parts.length, tasks: parts.flatMap(({ commands = [] }) => commands).length };
     const spec = parseJobSpec(job.specJson ?? "");
     const fileName =
       spec.kind === "value" ? logFileName(spec.value.toolkit, gang, { node, command, stream }) : "";
-    await relayOwnOrCopy(neighbours, job, { attempt, node }, call, {
+    return relayOwnOrCopy<HeldLogChunk>(neighbours, job, { attempt, node }, signal, {
       own: (peer) => peer.readHeldLog(request),
       copy: (peer) => peer.readHeldLog({ ...request, copyOf: node, fileName }),
       isLog: true,
     });
-    call.end();
   };
 }
 
 /**
  * Asks the node that wrote the files, and then the nodes that may have copies. These are only looked up if needed.
- * `loss` names the files that the copy lacks.
+ * `onLoss` gets the words for the files that the copy lacks.
  */
-async function relayOwnOrCopy<Request, Reply>(
+function relayOwnOrCopy<Reply>(
   neighbours: Neighbours,
   { id, specJson }: Job,
   { attempt, node }: { readonly attempt: number; readonly node: string },
-  call: ServerWritableStream<Request, Reply>,
+  signal: AbortSignal,
   ask: NoInfer<
     Readonly<Record<"own" | "copy", (peer: PeerClient) => ClientReadableStream<Reply>>> & {
-      readonly extra?: Partial<Reply>;
+      readonly onLoss?: (loss: string) => void;
       readonly onRelayed?: (message: Reply) => void;
       readonly isLog?: true;
     }
   >,
-): Promise<{ readonly hasMessages: boolean; readonly loss: string }> {
-  let loss = "";
+): AsyncGenerator<Reply, void> {
   async function* sources(): AsyncGenerator<Source<Reply>, void> {
     yield sourceAt(neighbours.peers, node, ask.own);
     const job = toJobId(Number(id));
@@ -140,7 +169,8 @@ async function relayOwnOrCopy<Request, Reply>(
     const spec = parseJobSpec(specJson ?? "");
     const isKept = spec.kind === "value" && (spec.value.outputs?.keep ?? 1) > 1;
     const part: ResultPart = copied ?? { job, attempt, node: nodeId(node), holders: [] };
-    loss = describeLostFiles(part);
+    const loss = describeLostFiles(part);
+    ask.onLoss?.(loss);
     const holders = isKept ? resultSources(neighbours.directory, part) : part.holders;
     const logs = (ask.isLog && locations.logs?.[node]) ?? [];
     // The node itself comes last. It has a copy only if its disk was wiped.
@@ -148,8 +178,7 @@ async function relayOwnOrCopy<Request, Reply>(
     for (const name of [...names, node]) yield sourceAt(neighbours.peers, name, ask.copy);
     if (loss !== "") throw new CallError(status.NOT_FOUND, loss);
   }
-  const hasMessages = await relayFirst(sources(), call, ask.extra, ask.onRelayed);
-  return { hasMessages, loss };
+  return relayFirst(sources(), signal, ask.onRelayed);
 }
 
 function attemptOf(

@@ -9,17 +9,22 @@ import type { ReadLogRequest__Output } from "../../../proto/gen/gpumesh/v1/ReadL
 import { formatInstant } from "../../../model/text/instant.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import { CallError } from "../../mesh/call-error.ts";
-import { abortedBy, waitForDrain } from "../../mesh/server-streams.ts";
-import { relay } from "../middleware/forward.ts";
+import { abortedBy, writeAll } from "../../mesh/server-streams.ts";
+import type { JobReader } from "./job-reader.ts";
+import { readMaskedLog } from "./masked-output.ts";
+import { relayFirst } from "./relay-first.ts";
 
 /** Reads a log on this daemon's own disk. Throws a CallError if there is no such log. */
-export type HeldLogs = (request: ReadHeldLogRequest, signal: AbortSignal) => AsyncIterable<HeldLogChunk>;
+export type HeldLogs = (
+  request: ReadHeldLogRequest,
+  signal: AbortSignal,
+) => AsyncIterable<HeldLogChunk, void>;
 
 export interface LogSource {
   readonly self: string;
   readonly peers: Peers;
   readonly heldLogs: HeldLogs;
-  readonly endedLogs: (job: Job, node: string, request: ReadHeldLogRequest, call: LogCall) => Promise<void>;
+  readonly endedLogs: (job: Job, node: string) => HeldLogs;
 }
 
 /** The node has deleted the log, or lost it with its scratch disk. */
@@ -28,8 +33,8 @@ export class LogIsGone extends CallError {}
 type LogCall = ServerWritableStream<ReadLogRequest__Output, LogChunk>;
 
 /** Streams a log to the caller from the node that has it on its disk. */
-export async function readLog(source: LogSource, job: Job, call: LogCall): Promise<void> {
-  const { request } = call;
+export async function readLog(source: LogSource, reader: JobReader, call: LogCall): Promise<void> {
+  const [{ request }, { job }] = [call, reader];
   refuseRemoved(job);
   const attempt =
     request.attempt === 0
@@ -65,16 +70,26 @@ export async function readLog(source: LogSource, job: Job, call: LogCall): Promi
     isOver: Number(job.endedAtMs ?? 0) > 0,
   };
   const { node } = part;
-  const fromAnyHolder = (): Promise<void> => source.endedLogs(job, node, held, call);
-  if (node === source.self)
-    return copy(source.heldLogs, held, call).catch((error: unknown) =>
-      attempt.outcome && error instanceof LogIsGone ? fromAnyHolder() : Promise.reject(error),
-    );
-  if (attempt.outcome || (!request.follow && job.pause?.nodes?.includes(node))) return fromAnyHolder();
-  const line = source.peers.connection(part.node);
-  if (line === null)
-    throw new CallError(status.UNAVAILABLE, `this daemon does not know the address of node ${part.node}`);
-  relay(line.peer.readHeldLog(held), call);
+  const signal = abortedBy(call);
+  const fromAnyHolder = source.endedLogs(job, node);
+  const hasEnded = Boolean(attempt.outcome);
+  async function* read(asked: ReadHeldLogRequest): AsyncGenerator<HeldLogChunk, void> {
+    if (node === source.self) {
+      try {
+        return yield* source.heldLogs(asked, signal);
+      } catch (error) {
+        if (!hasEnded || !(error instanceof LogIsGone)) throw error;
+        return yield* fromAnyHolder(asked, signal);
+      }
+    }
+    if (hasEnded || (!request.follow && job.pause?.nodes?.includes(node)))
+      return yield* fromAnyHolder(asked, signal);
+    const line = source.peers.connection(node);
+    if (line === null)
+      throw new CallError(status.UNAVAILABLE, `this daemon does not know the address of node ${node}`);
+    yield* relayFirst<HeldLogChunk>([() => line.peer.readHeldLog(asked)], signal);
+  }
+  await writeAll(readMaskedLog(await reader.mask(), held, read), call);
 }
 
 /** Throws a CallError if the files of the job were removed. */
@@ -82,20 +97,4 @@ export function refuseRemoved({ id, state, removedAtMs = 0, removedBy }: Job): v
   if (removedAtMs === 0) return;
   const what = `the output and files of job ${Number(id)} were removed at ${formatInstant(Number(removedAtMs))} by ${removedBy}`;
   throw new CallError(status.FAILED_PRECONDITION, `${what}; its final state (${state}) is still on record`);
-}
-
-async function copy(heldLogs: HeldLogs, request: ReadHeldLogRequest, call: LogCall): Promise<void> {
-  await writeChunks(heldLogs(request, abortedBy(call)), call);
-}
-
-/** Writes all chunks, no faster than the caller reads, then ends the call. */
-export async function writeChunks<Request>(
-  chunks: AsyncIterable<HeldLogChunk>,
-  call: ServerWritableStream<Request, HeldLogChunk>,
-): Promise<void> {
-  for await (const chunk of chunks) {
-    if (call.cancelled) return;
-    if (!call.write(chunk)) await waitForDrain(call);
-  }
-  call.end();
 }

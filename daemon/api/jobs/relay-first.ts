@@ -1,8 +1,7 @@
-import { status, type ClientReadableStream, type ServerWritableStream } from "@grpc/grpc-js";
+import { status, type ClientReadableStream } from "@grpc/grpc-js";
 import type { PeerClient } from "../../../proto/gen/gpumesh/v1/Peer.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import { CallError, callErrorOf } from "../../mesh/call-error.ts";
-import { waitForDrain } from "../../mesh/server-streams.ts";
 
 /** Begins a call to another daemon; undefined if its address is not known. */
 export type Source<Reply> = () => ClientReadableStream<Reply> | undefined;
@@ -19,38 +18,39 @@ export function sourceAt<Reply>(
 }
 
 /**
- * Passes on the messages of the first source that answers, each with the fields of `extra`, and leaves the call open.
- * Returns whether there were any. If none answers, throws the error of the first.
+ * Yields the messages of the first source that answers. If none answers, throws the error of the first.
  *
  * @param onRelayed lets the next source go on where one has met damage
  */
-export async function relayFirst<Request, Reply>(
+export async function* relayFirst<Reply>(
   sources: Iterable<Source<Reply>> | AsyncIterable<Source<Reply>>,
-  call: ServerWritableStream<Request, Reply>,
-  extra: Partial<Reply> = {},
+  signal: AbortSignal,
   onRelayed?: (message: Reply) => void,
-): Promise<boolean> {
+): AsyncGenerator<Reply, void> {
   let fault: unknown = null;
   for await (const open of sources) {
+    signal.throwIfAborted();
     let hasBegun = false;
-    const source = open();
+    // A call that is cancelled after its last reader has left still ends with an error.
+    const source = open()?.on("error", () => undefined);
     const hangUp = (): void => source?.cancel();
-    call.once("cancelled", hangUp);
+    signal.addEventListener("abort", hangUp);
     try {
       if (source === undefined)
         throw new CallError(status.NOT_FOUND, "the node that holds the files is not in the mesh");
       for await (const message of source as AsyncIterable<Reply>) {
         hasBegun = true;
         onRelayed?.(message);
-        if (!call.write({ ...message, ...extra })) await waitForDrain(call);
+        yield message;
       }
-      return hasBegun;
+      return;
     } catch (error) {
       const isDamaged = onRelayed !== undefined && callErrorOf(error).code === status.DATA_LOSS;
-      if ((hasBegun && !isDamaged) || call.cancelled) throw error;
+      if ((hasBegun && !isDamaged) || signal.aborted) throw error;
       fault = isDamaged ? error : (fault ?? error);
     } finally {
-      call.off("cancelled", hangUp);
+      signal.removeEventListener("abort", hangUp);
+      hangUp();
     }
   }
   throw fault;

@@ -2,6 +2,7 @@ import { status } from "@grpc/grpc-js";
 import { warnOfMissingKey, warnOfVariable } from "../../../model/job/bucket-advice.ts";
 import { bucketUrl } from "../../../model/job/export.ts";
 import type { JobRecord, JobSpec } from "../../../model/job/job.ts";
+import { mayPrintCredentialsIntoFiles } from "../../../model/secrets/masked-values.ts";
 import type { Principal } from "../../../model/users/principal.ts";
 import { listExporters } from "../../../state/files/exports.ts";
 import { orderBucketTask } from "../../orders/bucket-order.ts";
@@ -16,6 +17,7 @@ export async function resolveResumeFrom(
   context: ApiContext,
   spec: JobSpec,
   isArray: boolean,
+  user: Principal,
 ): Promise<Pick<JobSpec, "resumes"> & { readonly warning?: string }> {
   const { resumes } = spec;
   if (resumes === undefined) return {};
@@ -32,6 +34,11 @@ export async function resolveResumeFrom(
       "resumeFrom: an array cannot resume from another job; submit a single job",
     );
   const whole = await store.wholeJob(found);
+  if (whole && whole.submittedBy !== user.name && mayPrintCredentialsIntoFiles(whole.spec))
+    throw new CallError(
+      status.PERMISSION_DENIED,
+      `resumeFrom: job ${whole.id} is a batch script whose output may hold secrets of ${whole.submittedBy}; fetch its checkpoint, and upload that: gpumesh job files get ${whole.id} --checkpoint`,
+    );
   const why = whole && whyOutOfReach(whole, spec);
   if (why !== null) throw new CallError(status.FAILED_PRECONDITION, `resumeFrom: ${why}`);
   const warning = whole && warnOfOtherDirectory(whole, spec);

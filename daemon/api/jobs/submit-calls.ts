@@ -245,7 +245,7 @@ async function parse(
   const code = codeOf(request);
   const map = requestedItems(request, spec);
   await authorizeUploads(context, user, [code.code, map.items?.content]);
-  const { warning: ofSource, ...resumes } = await resolveResumeFrom(context, spec, array !== null);
+  const { warning: ofSource, ...resumes } = await resolveResumeFrom(context, spec, array !== null, user);
   const complete = {
     ...(await attachData(context, request, spec, user)),
     ...resumes,

@@ -30,6 +30,8 @@ export interface Results extends Pick<MadeResults, "folders" | "user" | "uncheck
   readonly manifest: string;
   /** Copies are below a folder that only the daemon can enter, so it lists them itself. */
   readonly isCopy?: boolean;
+  /** As in ReadJobFileRequest. */
+  readonly writtenOnly?: boolean;
 }
 
 /** The results are damaged, or the job's user cannot read them, so another try with this node would fail too. */

@@ -96,9 +96,14 @@ export class ResultFolders {
     const found = fs.fstatSync(file);
     const isOwn = this.#owner === null || found.uid === this.#owner;
     const mayRead = isOwn || (uid === this.#owner && (found.mode & S_IROTH) !== 0);
+    const mark = this.#results.writtenOnly ? folder.newerThan : undefined;
+    const isWritten =
+      mark === undefined ||
+      found.ctimeMs > (fs.statSync(mark, { throwIfNoEntry: false })?.mtimeMs ?? Infinity);
     if (
       found.isFile() &&
       mayRead &&
+      isWritten &&
       fs.readlinkSync(`/proc/self/fd/${file}`, "latin1") === `${real}/${below}`
     )
       return new ResultFile(

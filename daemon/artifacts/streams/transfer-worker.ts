@@ -61,6 +61,8 @@ let endUnpack: Awaited<ReturnType<typeof beginUnpack>> = null;
 const grants = new Grants();
 const arriving = new Set<TreeName>();
 let throttles: Throttles | undefined;
+type TreeView = TreeName & Pick<TreeFiles, "writtenOnly">;
+
 /** The tree that users have read last. They mostly read all of its files. */
 let lastRead: TreeFiles | undefined;
 /** A fetch follows, which stores it under its id. */
@@ -76,7 +78,7 @@ export const calls = {
     return grants.offer(offer, serveBlocks(new StoredTree(store, name), isArriving), context);
   },
 
-  offerTreeFiles: (input: TreeName & GrantedTransfer, context: CallContext) => {
+  offerTreeFiles: (input: TreeView & GrantedTransfer, context: CallContext) => {
     const files = openFiles(input);
     const service: Service = (request) =>
       request.verb === "read" ? files.read(request.path, request.offset, request.length).data : undefined;
@@ -182,9 +184,9 @@ export const calls = {
 
   root: ({ store, name }: TreeName) => new StoredTree(store, name).root(name),
 
-  list: (input: TreeName & { readonly page: number }) => openFiles(input).list(input.page),
+  list: (input: TreeView & { readonly page: number }) => openFiles(input).list(input.page),
 
-  read: (input: TreeName & { readonly path: string; readonly offset: number }) =>
+  read: (input: TreeView & { readonly path: string; readonly offset: number }) =>
     openFiles(input).read(storedPath(input.path), input.offset, PIECE_BYTES),
 };
 
@@ -210,6 +212,8 @@ function shareThrottles({ bytesPerSecond }: Network): Throttles | undefined {
   return (throttles ??= { sending: new Throttle(bytesPerSecond), receiving: new Throttle(bytesPerSecond) });
 }
 
-function openFiles({ store, name }: TreeName): TreeFiles {
-  return lastRead?.id === name ? lastRead : (lastRead = new TreeFiles(store, name));
+function openFiles({ store, name, writtenOnly }: TreeView): TreeFiles {
+  if (lastRead?.id !== name || lastRead.writtenOnly !== writtenOnly)
+    lastRead = new TreeFiles(store, name, writtenOnly);
+  return lastRead;
 }

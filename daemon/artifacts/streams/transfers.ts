@@ -122,8 +122,13 @@ export class Transfers {
   }
 
   /** The same for its files, by their paths. */
-  grantTreeFiles(name: string, publicKey: Uint8Array, onBytes: () => void): Promise<Grant> {
-    const tree = { store: this.store, name, publicKey };
+  grantTreeFiles(
+    name: string,
+    publicKey: Uint8Array,
+    onBytes: () => void,
+    writtenOnly = false,
+  ): Promise<Grant> {
+    const tree = { store: this.store, name, publicKey, writtenOnly };
     return this.#offer((grant) => this.#worker.call("offerTreeFiles", { ...tree, grant }, { onBytes })).grant;
   }
 
@@ -372,20 +377,25 @@ export class Transfers {
   }
 
   /** The files of a tree, in pages. The last one is empty. */
-  async *list(id: string): AsyncGenerator<FoundFile[], void> {
+  async *list(id: string, writtenOnly = false): AsyncGenerator<FoundFile[], void> {
     for (let page = 0; ; page++) {
-      const files = await this.#worker.call("list", { store: this.store, name: id, page });
+      const files = await this.#worker.call("list", { store: this.store, name: id, page, writtenOnly });
       yield files;
       if (files.length === 0) return;
     }
   }
 
   /** One of them, for a batch of items or a client that cannot open a stream. */
-  async *read(id: string, path: string, start: number): AsyncGenerator<ReturnType<typeof calls.read>, void> {
+  async *read(
+    id: string,
+    path: string,
+    start: number,
+    writtenOnly = false,
+  ): AsyncGenerator<ReturnType<typeof calls.read>, void> {
     for (let offset = start; ;) {
       const piece = await this.#using(
         id,
-        this.#worker.call("read", { store: this.store, name: id, path, offset }),
+        this.#worker.call("read", { store: this.store, name: id, path, offset, writtenOnly }),
       );
       if (piece.data.length === 0) return;
       offset += piece.data.length;

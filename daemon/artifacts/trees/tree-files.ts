@@ -10,17 +10,25 @@ const CACHED_BLOCKS_MAX = 16;
 /** Reads the files of a stored tree by their paths. Of several versions of a path, the first counts. */
 export class TreeFiles {
   readonly id: string;
+  /** Leaves out the uploaded files that the job has not changed. */
+  readonly writtenOnly: boolean;
   readonly #tree: StoredTree;
   readonly #byPath = new Map<string, Exclude<Entry, { kind: "folder" }>>();
   readonly #inOrder;
   /** The least recently used comes first. */
   readonly #cached = new Map<string, Buffer>();
 
-  constructor(store: string, id: string) {
+  constructor(store: string, id: string, writtenOnly = false) {
     this.id = id;
+    this.writtenOnly = writtenOnly;
     this.#tree = new StoredTree(store, id);
-    for (const entry of this.#tree.entries<Entry & { readonly isHidden?: true }>(id))
-      if (entry.kind !== "folder" && !entry.isHidden && !this.#byPath.has(entry.path))
+    for (const entry of this.#tree.entries<Entry & { readonly isHidden?: true; readonly shipped?: true }>(id))
+      if (
+        entry.kind !== "folder" &&
+        !entry.isHidden &&
+        !(writtenOnly && entry.shipped) &&
+        !this.#byPath.has(entry.path)
+      )
         this.#byPath.set(entry.path, entry);
     this.#inOrder = [...this.#byPath.values()];
   }

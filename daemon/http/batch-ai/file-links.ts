@@ -2,13 +2,15 @@ import { createHmac, timingSafeEqual } from "node:crypto";
 import { z } from "zod";
 import type { FilePiece__Output } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
 import { authorityKeyOf, storeOf, type ApiContext } from "../../api/api-context.ts";
+import { credentialSchema, type Subject } from "../../../model/users/principal.ts";
+import { forwardedFor } from "../../api/middleware/forward.ts";
 import { callErrorOf } from "../../mesh/call-error.ts";
 import { textResponse, type PortResponse, type PortRequest } from "../port-request.ts";
 
 export const LINKS_PATH = "/job-files/";
 
-/** One file of a job, on the node that has it. */
-const linked = z.tuple([z.int(), z.int(), z.string(), z.string(), z.int()]);
+/** One file of a job, on the node that has it, and the user who has asked for the link. */
+const linked = z.tuple([z.int(), z.int(), z.string(), z.string(), z.int(), z.string(), credentialSchema]);
 
 export interface LinkedFile {
   readonly job: number;
@@ -17,13 +19,16 @@ export interface LinkedFile {
   readonly path: string;
 }
 
-/** A path of the HTTPS port at which anybody gets the file until the link expires (Unix ms). */
+/** A path of the HTTPS port at which anybody gets the file as `reader` would, until the link expires (Unix ms). */
 export function linkTo(
   context: ApiContext,
   { job, attempt, node, path }: LinkedFile,
   expiresAt: number,
+  reader: Subject,
 ): string {
-  const what = Buffer.from(JSON.stringify([job, attempt, node, path, expiresAt])).toString("base64url");
+  const what = Buffer.from(
+    JSON.stringify([job, attempt, node, path, expiresAt, reader.name, reader.credential]),
+  ).toString("base64url");
   const name = encodeURIComponent(path.slice(path.lastIndexOf("/") + 1));
   return `${LINKS_PATH}${what}.${signatureOf(context, what)}/${name}`;
 }
@@ -31,7 +36,7 @@ export function linkTo(
 /** Only a holder of the authority's private key can make a link. */
 function signatureOf(context: ApiContext, what: string): string {
   return createHmac("sha256", authorityKeyOf(storeOf(context)))
-    .update(`link to a file: ${what}`)
+    .update(`link to a file for a user: ${what}`)
     .digest("base64url");
 }
 
@@ -45,7 +50,7 @@ export async function answerLink(
   const [own, shown] = [Buffer.from(signatureOf(context, what)), Buffer.from(signature)];
   if (own.length !== shown.length || !timingSafeEqual(own, shown))
     return textResponse(403, "this link is incomplete: list the output files again");
-  const [jobId, attempt, node, path, expiresAt] = linked.parse(
+  const [jobId, attempt, node, path, expiresAt, name, credential] = linked.parse(
     JSON.parse(Buffer.from(what, "base64url").toString("utf8")),
   );
   if (context.now() >= expiresAt)
@@ -53,7 +58,9 @@ export async function answerLink(
 
   const [, from = "", to = ""] = /^bytes=(\d{1,15})-(\d{0,15})$/.exec(headers["range"] ?? "") ?? [];
   const offset = Number(from);
-  const call = context.peers.connection(self)?.api.readJobFile({ jobId, attempt, node, path, offset });
+  const call = context.peers
+    .connection(self)
+    ?.api.readJobFile({ jobId, attempt, node, path, offset }, forwardedFor({ name, credential }));
   if (call === undefined) throw new Error("this daemon cannot call itself");
   const pieces = (call as AsyncIterable<FilePiece__Output>)[Symbol.asyncIterator]();
   try {

@@ -23,7 +23,7 @@ interface Entry {
 
 /** What the newest attempt has in one folder of one of its output directories. */
 export async function listOutputFiles(asked: AuthorizedRequest): Promise<Reply> {
-  const { query, context, store, origin } = asked;
+  const { query, context, store, origin, holder } = asked;
   const resource = resourceOf(asked);
   const minutes = numberOf(asked, "linkexpiryinminutes", LINK_MINUTES);
   const folder = folderOf(query.get("outputdirectoryid"), query.get("directory") ?? ".", resource.body);
@@ -45,7 +45,7 @@ export async function listOutputFiles(asked: AuthorizedRequest): Promise<Reply> 
             : {
                 name,
                 fileType: "file",
-                downloadUrl: `${origin}${linkTo(context, { job, attempt, node, path: file.path }, expiresAt)}`,
+                downloadUrl: `${origin}${linkTo(context, { job, attempt, node, path: file.path }, expiresAt, holder)}`,
                 properties: { lastModified: instant(file.changedAtMs), contentLength: file.size },
               },
       })),

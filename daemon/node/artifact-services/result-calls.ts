@@ -11,10 +11,11 @@ import { reportHoldings } from "../../artifacts/audit.ts";
 import { isShown } from "../../artifacts/results/find-files.ts";
 import type { WrittenFolder } from "../../artifacts/results/made-results.ts";
 import { CallError } from "../../mesh/call-error.ts";
+import { getMaskedValues } from "../../api/jobs/job-reader.ts";
 import { locateOnLeader } from "../../api/jobs/locate-files.ts";
 import { files as fileSystems } from "../../guarded-fs/files.ts";
 import type { MeshAccess } from "../../mesh/leader-client.ts";
-import { abortedBy, waitForDrain } from "../../mesh/server-streams.ts";
+import { abortedBy, writeAll } from "../../mesh/server-streams.ts";
 import { peerKey, peerIdentity } from "../../mesh/tls/channels.ts";
 import type { Checkpoints } from "../../checkpoints/checkpoints.ts";
 import { unary, storageCallError } from "../../mesh/peer-handlers.ts";
@@ -86,25 +87,28 @@ export function holderCalls(options: HolderOptions) {
     },
     ListHeldCheckpoint: (call) =>
       stream(call, async function* () {
-        for await (const files of checkpoints.list(pin(call.request))) yield { files };
+        for await (const files of checkpoints.list(pin(call.request), call.request.writtenOnly))
+          yield { files };
       }),
     ReadHeldCheckpoint: (call) =>
       stream(call, async function* () {
         const { request } = call;
-        for await (const piece of checkpoints.read(pin(request), request.path, request.offset)) {
+        for await (const piece of checkpoints.read(pin(request), request)) {
           pin(request);
           yield piece;
         }
       }),
     LocateFiles: unary((call) => locateOnLeader(context, call.request.jobId)),
+    GetMaskedValues: unary((call) => getMaskedValues(context, call.request.jobId)),
     GrantFiles: (call) =>
       stream(call, async function* () {
-        const { checkpoint, names, publicKey, unchecked } = call.request;
+        const { checkpoint, names, publicKey, unchecked, writtenOnly } = call.request;
         const key = publicKey.length > 0 ? publicKey : peerKey(call);
         if (checkpoint !== null) {
           const step = pin(checkpoint);
           const { jobId, tree } = checkpoint;
-          yield await transfers.grantTreeFiles(tree, key, () => checkpoints.downloads.pin(jobId, tree, step));
+          const onBytes = (): void => checkpoints.downloads.pin(jobId, tree, step);
+          yield await transfers.grantTreeFiles(tree, key, onBytes, checkpoint.writtenOnly);
           return;
         }
         const written = await held(call.request);
@@ -113,7 +117,7 @@ export function holderCalls(options: HolderOptions) {
         refuseWithoutMark(written.folders, names);
         // Throws for a file system that hangs, which would hold up the transfer process.
         for (const { path } of folders) await fileSystems.look(path);
-        yield await transfers.grantResults({ ...written, folders, unchecked }, key);
+        yield await transfers.grantResults({ ...written, folders, unchecked, writtenOnly }, key);
       }),
     FetchResults: (call) =>
       stream(call, async function* () {
@@ -158,13 +162,9 @@ function stream<Request, Reply>(
   call: ServerWritableStream<Request, Reply>,
   replies: () => AsyncIterable<Reply>,
 ): void {
-  Promise.try(async () => {
-    for await (const reply of replies()) {
-      if (call.cancelled) return;
-      if (!call.write(reply)) await waitForDrain(call);
-    }
-    call.end();
-  }).catch((error: unknown) => call.emit("error", storageCallError(error)));
+  Promise.try(() => writeAll(replies(), call)).catch((error: unknown) =>
+    call.emit("error", storageCallError(error)),
+  );
 }
 
 /** A job that takes only the working directory, as its inputs, would not learn that the files may be truncated. */

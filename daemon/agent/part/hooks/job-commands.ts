@@ -188,6 +188,6 @@ export class JobCommands implements PreparationHook {
     const exit = await executor.wait(handle, name, signal).finally(this.#work.stop);
     if (exit.endedBy === "deadline")
       throw new Error("this node lost contact with the mesh while preparing the job, and its lease expired");
-    return reportedExit(name, exit, { ...output, owner }, true);
+    return reportedExit(name, exit, { ...output, owner }, true, this.#secrets);
   }
 }

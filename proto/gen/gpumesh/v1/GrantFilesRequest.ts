@@ -23,6 +23,10 @@ export interface GrantFilesRequest {
    * As in CopyResultsRequest.
    */
   'unchecked'?: (boolean);
+  /**
+   * As in ReadJobFileRequest.
+   */
+  'writtenOnly'?: (boolean);
 }
 
 export interface GrantFilesRequest__Output {
@@ -45,4 +49,8 @@ export interface GrantFilesRequest__Output {
    * As in CopyResultsRequest.
    */
   'unchecked': (boolean);
+  /**
+   * As in ReadJobFileRequest.
+   */
+  'writtenOnly': (boolean);
 }

@@ -17,6 +17,10 @@ export interface HeldCheckpointRequest {
    */
   'path'?: (string);
   'offset'?: (number | string | Long);
+  /**
+   * As in ReadJobFileRequest. Such files are not listed either.
+   */
+  'writtenOnly'?: (boolean);
 }
 
 export interface HeldCheckpointRequest__Output {
@@ -34,4 +38,8 @@ export interface HeldCheckpointRequest__Output {
    */
   'path': (string);
   'offset': (number);
+  /**
+   * As in ReadJobFileRequest. Such files are not listed either.
+   */
+  'writtenOnly': (boolean);
 }

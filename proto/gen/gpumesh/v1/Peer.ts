@@ -26,6 +26,8 @@ import type { FilePiece as _gpumesh_v1_FilePiece, FilePiece__Output as _gpumesh_
 import type { FolderBytes as _gpumesh_v1_FolderBytes, FolderBytes__Output as _gpumesh_v1_FolderBytes__Output } from '../../gpumesh/v1/FolderBytes.ts';
 import type { FromAgent as _gpumesh_v1_FromAgent, FromAgent__Output as _gpumesh_v1_FromAgent__Output } from '../../gpumesh/v1/FromAgent.ts';
 import type { FromLeader as _gpumesh_v1_FromLeader, FromLeader__Output as _gpumesh_v1_FromLeader__Output } from '../../gpumesh/v1/FromLeader.ts';
+import type { GetMaskedValuesReply as _gpumesh_v1_GetMaskedValuesReply, GetMaskedValuesReply__Output as _gpumesh_v1_GetMaskedValuesReply__Output } from '../../gpumesh/v1/GetMaskedValuesReply.ts';
+import type { GetMaskedValuesRequest as _gpumesh_v1_GetMaskedValuesRequest, GetMaskedValuesRequest__Output as _gpumesh_v1_GetMaskedValuesRequest__Output } from '../../gpumesh/v1/GetMaskedValuesRequest.ts';
 import type { GrantFilesRequest as _gpumesh_v1_GrantFilesRequest, GrantFilesRequest__Output as _gpumesh_v1_GrantFilesRequest__Output } from '../../gpumesh/v1/GrantFilesRequest.ts';
 import type { GrantTransferRequest as _gpumesh_v1_GrantTransferRequest, GrantTransferRequest__Output as _gpumesh_v1_GrantTransferRequest__Output } from '../../gpumesh/v1/GrantTransferRequest.ts';
 import type { HasContentReply as _gpumesh_v1_HasContentReply, HasContentReply__Output as _gpumesh_v1_HasContentReply__Output } from '../../gpumesh/v1/HasContentReply.ts';
@@ -275,6 +277,21 @@ export interface PeerClient extends grpc.Client {
   freezeAtMark(argument: _gpumesh_v1_MarkRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_MarkObservation__Output>): grpc.ClientUnaryCall;
   freezeAtMark(argument: _gpumesh_v1_MarkRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_MarkObservation__Output>): grpc.ClientUnaryCall;
   freezeAtMark(argument: _gpumesh_v1_MarkRequest, callback: grpc.requestCallback<_gpumesh_v1_MarkObservation__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * Asks the leader for the values that this daemon must mask in a job's output before another user gets it.
+   */
+  GetMaskedValues(argument: _gpumesh_v1_GetMaskedValuesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_GetMaskedValuesReply__Output>): grpc.ClientUnaryCall;
+  GetMaskedValues(argument: _gpumesh_v1_GetMaskedValuesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_GetMaskedValuesReply__Output>): grpc.ClientUnaryCall;
+  GetMaskedValues(argument: _gpumesh_v1_GetMaskedValuesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_GetMaskedValuesReply__Output>): grpc.ClientUnaryCall;
+  GetMaskedValues(argument: _gpumesh_v1_GetMaskedValuesRequest, callback: grpc.requestCallback<_gpumesh_v1_GetMaskedValuesReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Asks the leader for the values that this daemon must mask in a job's output before another user gets it.
+   */
+  getMaskedValues(argument: _gpumesh_v1_GetMaskedValuesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_GetMaskedValuesReply__Output>): grpc.ClientUnaryCall;
+  getMaskedValues(argument: _gpumesh_v1_GetMaskedValuesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_GetMaskedValuesReply__Output>): grpc.ClientUnaryCall;
+  getMaskedValues(argument: _gpumesh_v1_GetMaskedValuesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_GetMaskedValuesReply__Output>): grpc.ClientUnaryCall;
+  getMaskedValues(argument: _gpumesh_v1_GetMaskedValuesRequest, callback: grpc.requestCallback<_gpumesh_v1_GetMaskedValuesReply__Output>): grpc.ClientUnaryCall;
   
   /**
    * A node whose ranks have ended asks the first one.
@@ -787,6 +804,11 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
   FreezeAtMark: grpc.handleUnaryCall<_gpumesh_v1_MarkRequest__Output, _gpumesh_v1_MarkObservation>;
   
   /**
+   * Asks the leader for the values that this daemon must mask in a job's output before another user gets it.
+   */
+  GetMaskedValues: grpc.handleUnaryCall<_gpumesh_v1_GetMaskedValuesRequest__Output, _gpumesh_v1_GetMaskedValuesReply>;
+  
+  /**
    * A node whose ranks have ended asks the first one.
    */
   GetSnapshotStatus: grpc.handleUnaryCall<_gpumesh_v1_DirectoryRequest__Output, _gpumesh_v1_SnapshotStatus>;
@@ -965,6 +987,7 @@ export interface PeerDefinition extends grpc.ServiceDefinition {
   Dial: MethodDefinition<_gpumesh_v1_DialRequest, _gpumesh_v1_DialReply, _gpumesh_v1_DialRequest__Output, _gpumesh_v1_DialReply__Output>
   FetchResults: MethodDefinition<_gpumesh_v1_FetchResultsRequest, _gpumesh_v1_TransferProgress, _gpumesh_v1_FetchResultsRequest__Output, _gpumesh_v1_TransferProgress__Output>
   FreezeAtMark: MethodDefinition<_gpumesh_v1_MarkRequest, _gpumesh_v1_MarkObservation, _gpumesh_v1_MarkRequest__Output, _gpumesh_v1_MarkObservation__Output>
+  GetMaskedValues: MethodDefinition<_gpumesh_v1_GetMaskedValuesRequest, _gpumesh_v1_GetMaskedValuesReply, _gpumesh_v1_GetMaskedValuesRequest__Output, _gpumesh_v1_GetMaskedValuesReply__Output>
   GetSnapshotStatus: MethodDefinition<_gpumesh_v1_DirectoryRequest, _gpumesh_v1_SnapshotStatus, _gpumesh_v1_DirectoryRequest__Output, _gpumesh_v1_SnapshotStatus__Output>
   GrantFiles: MethodDefinition<_gpumesh_v1_GrantFilesRequest, _gpumesh_v1_TransferGrant, _gpumesh_v1_GrantFilesRequest__Output, _gpumesh_v1_TransferGrant__Output>
   GrantTransfer: MethodDefinition<_gpumesh_v1_GrantTransferRequest, _gpumesh_v1_TransferGrant, _gpumesh_v1_GrantTransferRequest__Output, _gpumesh_v1_TransferGrant__Output>

@@ -26,6 +26,10 @@ export interface ReadJobFileRequest {
    * Begin with pieces that have the digests of a result, if it has any.
    */
   'withDigests'?: (boolean);
+  /**
+   * Refuse an uploaded file that the job has not changed. Only daemons set it, by the caller's rights.
+   */
+  'writtenOnly'?: (boolean);
 }
 
 export interface ReadJobFileRequest__Output {
@@ -52,4 +56,8 @@ export interface ReadJobFileRequest__Output {
    * Begin with pieces that have the digests of a result, if it has any.
    */
   'withDigests': (boolean);
+  /**
+   * Refuse an uploaded file that the job has not changed. Only daemons set it, by the caller's rights.
+   */
+  'writtenOnly': (boolean);
 }

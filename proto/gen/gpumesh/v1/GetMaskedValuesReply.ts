@@ -1,0 +1,18 @@
+// Original file: proto/gpumesh/v1/results.proto
+
+
+/**
+ * `MaskedValues` of model/secrets/masked-values.ts.
+ */
+export interface GetMaskedValuesReply {
+  'credentials'?: (string)[];
+  'others'?: (string)[];
+}
+
+/**
+ * `MaskedValues` of model/secrets/masked-values.ts.
+ */
+export interface GetMaskedValuesReply__Output {
+  'credentials': (string)[];
+  'others': (string)[];
+}
