@@ -35,7 +35,7 @@ it("hiding any of a job's variables changes nothing in its launch, and its paths
     isHidden: fc.boolean(),
   });
   const variables = fc.uniqueArray(variable, { selector: ({ name }) => name });
-  const workingDirectory = fc.constantFrom(null, "/work/$A", "/work/${B}");
+  const workingDirectory = fc.constantFrom(null, "/runs/$A", "/runs/${B}");
   const property = fc.property(variables, workingDirectory, (chosen, workingDirectory) => {
     const environment = chosen.map(({ name, value, literal }) => ({
       name,
