@@ -15,7 +15,7 @@ import type { IncomingCall } from "./middleware/guard.ts";
 import type { HeldLogs } from "./jobs/read-log.ts";
 import { JobReader } from "./jobs/job-reader.ts";
 import { readLog } from "./jobs/read-log.ts";
-import { readTunnelRequest, memberNamed, authorizeCommand, openTunnel, placeOf } from "./jobs/tunnel.ts";
+import { readTunnelRequest, memberNamed, authorizeTunnel, openTunnel, placeOf } from "./jobs/tunnel.ts";
 import type { ApiContext } from "./api-context.ts";
 import { endedLogs, grantJobFiles, listJobFiles, readJobFile } from "./jobs/job-files.ts";
 import type { Handler, LeaderCalls } from "./leader-calls.ts";
@@ -23,7 +23,6 @@ import { heldUntil, LeaderWait } from "./middleware/leader-wait.ts";
 import { COMMAND_ON_NODE, needRole, withRoles } from "./middleware/roles.ts";
 import { authorizeRequest } from "./middleware/workspace-scope.ts";
 import { addressHeader } from "../../proto/address-header.ts";
-import { isConfined } from "../../model/users/principal.ts";
 import { entryAddresses } from "../mesh/members/entry-addresses.ts";
 import { authenticate } from "./middleware/authenticate.ts";
 
@@ -191,12 +190,12 @@ export function apiService(options: ApiOptions): ApiHandlers {
         const open = await readTunnelRequest(call);
         if (open.node !== "") needRole(user, COMMAND_ON_NODE);
         const job = open.node === "" ? await findJob(call, { jobId: open.jobId }) : null;
-        if (job !== null && open.command && isConfined(user)) authorizeCommand(job, user);
+        const allowed = job === null ? open : authorizeTunnel(job, open, user);
         const place =
           job === null
             ? { node: memberNamed(options.directory, open.node), attempt: open.attempt }
             : placeOf(job, open);
-        openTunnel(options.peers, place, { ...open, ownPortsOnly: job?.isolated === true }, user, call);
+        openTunnel(options.peers, place, allowed, user, call);
       }),
   });
 }

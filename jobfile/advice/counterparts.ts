@@ -98,7 +98,7 @@ const JOB: readonly Counterpart[] = [
   { slurm: "--error, -e", hq: "--stdout, --stderr, --stream", others: "log, log-file, log-dir", field: "stdOutErrPathPrefix=/logs", command: "job logs 12" },
   { slurm: "--output, -o", field: "stdOutErrPathPrefix=/logs", command: "job logs 12", note: "our --output is table or json", theirValue: /^(?!table$|json$|yaml$|wide$)/ },
   { hq: "--task-dir", note: "not needed: each job has $GPUMESH_JOB_TEMP" },
-  { sky: "--ports", skyFile: "resources.ports", dstack: "ports", others: "port, publish, expose", command: "job forward 12 8888" },
+  { sky: "--ports", skyFile: "resources.ports", dstack: "ports", others: "port, publish", command: "job forward 12 8888" },
   { sky: "--config", option: "--set stopGrace=2m" },
   { dstack: "type", note: "not needed: a job file is a task" },
 

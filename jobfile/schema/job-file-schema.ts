@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { EXPOSED_PORTS_MAX, PORT_MAX, PORTS_ALLOWED } from "../../model/job/exposed-ports.ts";
 import { COMMAND_LAUNCHERS } from "../../model/job/toolkit.ts";
 import { NAME_ALLOWED } from "../../model/text/resource-name.ts";
 import { SLOT_STEP } from "../../model/schema-words.ts";
@@ -242,6 +243,16 @@ const nativeOnlyShape = {
   singleton: z
     .boolean("true or false")
     .describe("The job waits until your earlier jobs of the same name have ended. Default: false.")
+    .optional(),
+  exposedPorts: z
+    .array(
+      z.int(PORTS_ALLOWED).min(1, PORTS_ALLOWED).max(PORT_MAX, PORTS_ALLOWED),
+      `a list of ${PORTS_ALLOWED}`,
+    )
+    .max(EXPOSED_PORTS_MAX, PORTS_ALLOWED)
+    .describe(
+      "Ports of the job that contributors of its workspace may reach with `gpumesh job forward`, such as `[6006]` for TensorBoard. Default: none.",
+    )
     .optional(),
   sameLabel: z
     .string(LABEL_KEY)

@@ -371,6 +371,8 @@ export const jobSpec = z.object({
   after: listOf(dependency).exactOptional(),
   /** The job also waits for its user's earlier jobs of the same name. */
   singleton: z.literal(true).exactOptional(),
+  /** Contributors of its workspace may reach these ports without the right to run a command in the job. */
+  exposedPorts: listOf(z.int()).exactOptional(),
   /** The items of a map, as `Items` in submit.proto describes them; absent for all other jobs. */
   items: z
     .object({

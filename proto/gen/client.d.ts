@@ -130,6 +130,10 @@ interface ChangeJobRequest__Output {
    * Replaces the dependencies of queued jobs: entries such as `afterok:12` with commas between them, or `none`.
    */
   'after'?: (string);
+  /**
+   * Replaces the ports that colleagues may reach, also of running jobs: `6006,8265`, or `none`. Only the submitter and operators may.
+   */
+  'expose'?: (string);
   '_priority'?: "priority";
   '_time'?: "time";
   '_name'?: "name";
@@ -138,6 +142,7 @@ interface ChangeJobRequest__Output {
   '_atOnce'?: "atOnce";
   '_variables'?: "variables";
   '_after'?: "after";
+  '_expose'?: "expose";
 }
 /**
  * One change that by itself would start a waiting job now.
@@ -2803,6 +2808,8 @@ interface JobUpdate {
   readonly unset?: readonly string[];
   /** Replaces the dependencies: `12`, `afternotok:13`. */
   readonly after?: readonly string[];
+  /** Replaces the ports that colleagues may reach, also of running jobs: `6006,8265`, or `none`. */
+  readonly expose?: string;
 }
 /** Each takes the number of a job, an array or a sweep. */
 interface ChangeCalls {

@@ -25,6 +25,8 @@ export interface JobUpdate {
   readonly unset?: readonly string[];
   /** Replaces the dependencies: `12`, `afternotok:13`. */
   readonly after?: readonly string[];
+  /** Replaces the ports that colleagues may reach, also of running jobs: `6006,8265`, or `none`. */
+  readonly expose?: string;
 }
 
 /** Each takes the number of a job, an array or a sweep. */

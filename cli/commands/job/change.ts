@@ -27,6 +27,7 @@ function addUpdateCommand(group: Command, bind: Bind): void {
     .option("--priority <priority>", "low, normal, high, or a number from -1000 to 1000")
     .option("--time <duration>", "the time limit, also of a running job: 12h, +2h to extend it, or none")
     .option("--name <name>", "the new name")
+    .option("--expose <ports>", "the ports that colleagues may reach with job forward: 6006,8265, or none")
     .option("--pool <name>", "move queued jobs to this pool")
     .option("--begin <time>", "when queued jobs may start: now, 2h or 2026-12-24T18:00Z")
     .option(
@@ -45,12 +46,12 @@ function addUpdateCommand(group: Command, bind: Bind): void {
       another,
     );
   bind<ChoiceFlags & UpdateFlags>(addChoice(command), async (cli, options, words) => {
-    const { priority, time, name, pool, begin, atOnce, unsetEnv: unset, after } = options;
+    const { priority, time, name, pool, begin, atOnce, unsetEnv: unset, after, expose } = options;
     const env = options.env && readChangedVariables(cli, options.env);
-    const update = defined({ priority, time, name, pool, begin, atOnce, env, unset, after });
+    const update = defined({ priority, time, name, pool, begin, atOnce, env, unset, after, expose });
     if (Object.keys(update).length === 0)
       throw new CliError(
-        "nothing to update: give --priority, --time, --name, --pool, --begin, --at-once, --env or --after",
+        "nothing to update: give --priority, --time, --name, --pool, --begin, --at-once, --env, --after or --expose",
         EXIT.usage,
       );
     return answerForJobs(cli, options, words, {

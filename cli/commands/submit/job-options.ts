@@ -1,4 +1,5 @@
 import { defined } from "../../../model/defined.ts";
+import { parsePorts, PORTS_ALLOWED } from "../../../model/job/exposed-ports.ts";
 import { SlurmError } from "../../../slurm/model/getopt.ts";
 import { expandHostlist } from "../../../slurm/model/hostlist.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
@@ -22,6 +23,7 @@ export interface JobFlags extends CommonFlags {
   readonly gpu?: string;
   readonly gpus?: string;
   readonly gpuIds?: string;
+  readonly expose?: string;
   readonly slots?: string;
   readonly memory?: string;
   readonly data?: readonly string[];
@@ -86,6 +88,12 @@ export const JOB_OPTIONS: readonly JobOption[] = [
     heading: "Data and results",
     sets: ["volumes"],
     parse: another,
+  },
+  {
+    flags: "--expose <ports>",
+    help: "let colleagues reach these ports with job forward: 6006 or 6006,8265",
+    heading: "Data and results",
+    sets: ["exposedPorts"],
   },
   {
     flags: "--pool <name>",
@@ -190,6 +198,7 @@ export function jobProperties(flags: JobFlags): Readonly<Record<string, unknown>
     ...commonProperties(flags),
     gpu: flags.gpu,
     gpuIds: flags.gpuIds,
+    exposedPorts: portsOf(flags.expose),
     gpusPerNode: numberOf("--gpus", flags.gpus),
     slotsPerNode: numberOf("--slots", flags.slots),
     resources: flags.memory === undefined ? undefined : { memory: flags.memory },
@@ -228,6 +237,13 @@ function addNodes(list: string, earlier: readonly string[] = []): readonly strin
   } catch (error) {
     throw error instanceof SlurmError ? new CliError(error.message, EXIT.usage) : error;
   }
+}
+
+function portsOf(text: string | undefined): readonly number[] | undefined {
+  const ports = text === undefined ? undefined : parsePorts(text);
+  if (ports === null)
+    throw new CliError(`--expose ${JSON.stringify(text)}: give ${PORTS_ALLOWED}`, EXIT.usage);
+  return ports;
 }
 
 function numberOf(flag: string, text: string | undefined): number | undefined {

@@ -5,13 +5,14 @@ import { remarkOnRelease } from "../../../scheduler/explain/unreported-nodes.ts"
 import type { ChangeJobReply } from "../../../proto/gen/gpumesh/v1/ChangeJobReply.ts";
 import type { ChangeJobRequest__Output } from "../../../proto/gen/gpumesh/v1/ChangeJobRequest.ts";
 import { parseSweepFile } from "../../../jobfile/sweep/sweep-file.ts";
+import { isFrozen } from "../../../migration/frozen.ts";
 import type { Admitted, AdmittedChange } from "../../../model/admitted.ts";
 import { defined, given } from "../../../model/defined.ts";
 import { describeFault } from "../../../model/fault.ts";
 import { jobId, type JobId } from "../../../model/ids.ts";
 import { requeueOf, updatedSpec, type JobUpdate } from "../../../model/job/job-change.ts";
 import { listReplacedSecrets } from "../../../model/job/batch-variables.ts";
-import type { JobSpec } from "../../../model/job/job.ts";
+import type { JobRecord, JobSpec } from "../../../model/job/job.ts";
 import { listVariableNames } from "../../../model/secrets/hidden-variables.ts";
 import { namesOfSecrets } from "../../../model/secrets/secret.ts";
 import { ownerOfJob } from "../../security/sealing.ts";
@@ -78,9 +79,12 @@ function warnOfStartedTasks(
 }
 
 async function admitChange(context: ApiContext, request: Request, by: Principal): Promise<AdmittedChange> {
-  const { action, priority, time, name, pool, begin, atOnce, after, variables } = request;
+  const { action, expose, priority, time, name, pool, begin, atOnce, after, variables } = request;
   if (action === "update" || action === "edit") return admitUpdate(context, request, by);
-  if ((priority ?? time ?? name ?? pool ?? begin ?? atOnce ?? after ?? variables ?? undefined) !== undefined)
+  if (
+    (expose ?? priority ?? time ?? name ?? pool ?? begin ?? atOnce ?? after ?? variables ?? undefined) !==
+    undefined
+  )
     throw new CallError(
       status.INVALID_ARGUMENT,
       "to set priority, time, name, pool or begin, action must be update",
@@ -112,6 +116,8 @@ async function admitUpdate(context: ApiContext, request: Request, by: Principal)
     await checkNewContent(context, jobId(request.jobId), target, typed, by);
   }
   const asked = sealUpdate(context, request, target, typed);
+  if (asked.exposedPorts !== undefined)
+    authorizeExposure(storeOf(context).view(), request.jobId, affected, by);
   const admitter = new Admitter(context, by);
   let update: Admitted<JobUpdate> | undefined;
   for (const job of affected) {
@@ -121,6 +127,25 @@ async function admitUpdate(context: ApiContext, request: Request, by: Principal)
   if (update === undefined) throw new CallError(status.FAILED_PRECONDITION, `job ${request.jobId} has ended`);
   if (request.atOnce === undefined) return { kind: "update", update };
   return { kind: "update", update, atOnce: parseAtOnce(request.atOnce) };
+}
+
+/** The caller must not give away, or gain, a right that the caller lacks. */
+function authorizeExposure(
+  { mesh }: StateView,
+  id: number,
+  jobs: readonly Pick<JobRecord, "submittedBy" | "spec">[],
+  by: Principal,
+): void {
+  if (isConfined(by) && jobs.some(({ submittedBy, spec }) => submittedBy !== by.name || !spec.confined))
+    throw new CallError(
+      status.PERMISSION_DENIED,
+      `job ${id} was not updated: only its submitter, logged in, or an operator of the whole mesh may expose its ports`,
+    );
+  if (mesh !== null && isFrozen(mesh))
+    throw new CallError(
+      status.FAILED_PRECONDITION,
+      `job ${id} was not updated: --expose needs the new gpumesh on all nodes; finish the upgrade first`,
+    );
 }
 
 /** New variables can run any code, with the job's account and secrets. They follow the rules of a rerun with changes. */

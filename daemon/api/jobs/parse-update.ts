@@ -4,6 +4,7 @@ import { DEPENDENCY_PATTERN, dependencyOf, namedDependency } from "../../../jobf
 import { TIME_LIMIT_SECONDS_MAX } from "../../../jobfile/limits.ts";
 import { defined, given } from "../../../model/defined.ts";
 import { poolId } from "../../../model/ids.ts";
+import { parsePorts, PORTS_ALLOWED } from "../../../model/job/exposed-ports.ts";
 import type { JobUpdate } from "../../../model/job/job-change.ts";
 import type { Dependency, JobSpec } from "../../../model/job/job.ts";
 import { beginTimeAllowed, parseBeginTime } from "../../../model/text/begin-time.ts";
@@ -26,7 +27,7 @@ export function parseUpdate(
   now: number,
 ): JobUpdate {
   const field = <Value>(
-    name: "priority" | "time" | "name" | "pool" | "begin",
+    name: "priority" | "time" | "name" | "pool" | "begin" | "expose",
     parse: (text: string, refuse: Refuse) => Value,
   ): Value | undefined =>
     given(request[name], (text) => {
@@ -44,6 +45,7 @@ export function parseUpdate(
     after: given(request.after, parseAfter),
     priority: field("priority", (text, refuse) => parsePriority(text) ?? refuse(PRIORITY_ALLOWED)),
     maxRunSeconds: field("time", (text, refuse) => parseTimeLimit(text, specs, refuse)),
+    exposedPorts: field("expose", (text, refuse) => parsePorts(text) ?? refuse(`${PORTS_ALLOWED}, or none`)),
     name: field("name", parseName),
     pool: given(field("pool", parseName), poolId),
     begin: field("begin", (text, refuse) => parseBeginTime(text, now) ?? refuse(beginTimeAllowed(text))),

@@ -9,7 +9,7 @@ import { unknownName } from "../../../jobfile/nearest-name.ts";
 import { rankCount, ranksOfPart } from "../../../model/job/ranks.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
 import { parseJobSpec } from "../../../model/schemas.ts";
-import type { Subject } from "../../../model/users/principal.ts";
+import { isConfined, type Principal, type Subject } from "../../../model/users/principal.ts";
 import { channelErrorOf } from "../../mesh/tls/channels.ts";
 import type { Directory } from "../../mesh/members/directory.ts";
 import type { Peers } from "../../mesh/peers.ts";
@@ -61,17 +61,27 @@ export function memberNamed(directory: Directory, name: string): string {
   throw new CallError(status.NOT_FOUND, unknownName("node", name, known.toSorted()));
 }
 
-/** Throws a CallError unless this user, who is no operator of the mesh, may run commands in the job. */
-export function authorizeCommand({ id, specJson = "", submittedBy, isolated }: Job, user: Subject): void {
-  const { confined } = JSON.parse(specJson) as Partial<JobSpec>;
-  if (confined === true && (isolated !== true || submittedBy === user.name)) return;
+/**
+ * The request as the job's node may carry it out. A port needs the same right as a command, because its server may run any
+ * code, as a notebook does. Throws a CallError.
+ */
+export function authorizeTunnel(job: Job, open: TunnelOpen__Output, user: Principal): TunnelOpen__Output {
+  const { id, specJson = "", submittedBy, isolated = false } = job;
+  if (!isConfined(user)) return { ...open, ownPortsOnly: isolated };
+  const { confined, exposedPorts = [] } = JSON.parse(specJson) as Partial<JobSpec>;
+  const { command, port = 0 } = open;
+  const mayRun = confined === true && (!isolated || submittedBy === user.name);
+  if (mayRun || (!command && exposedPorts.includes(port))) return { ...open, ownPortsOnly: true };
   const why =
     confined === true
       ? `job ${Number(id)} belongs to ${submittedBy}`
       : `job ${Number(id)} of ${submittedBy} may have root privileges`;
+  const needs = "needs the role operator for the whole mesh";
   throw new CallError(
     status.PERMISSION_DENIED,
-    `${why}, so running a command in the job needs the role operator for the whole mesh`,
+    command
+      ? `${why}, so running a command in the job ${needs}`
+      : `${why}, so reaching its port ${port} ${needs}; ${submittedBy} can open the port to colleagues: gpumesh job update ${Number(id)} --expose ${port}`,
   );
 }
 

@@ -68,8 +68,8 @@ export function jobAccessSuite(
   });
 
   /** The server's answer, or the reason why there is none. */
-  async function readPort(to: number): Promise<string> {
-    const client = await connectMesh({ context: contextOf(mesh(), "ann") });
+  async function readPort(to: number, user = "ann"): Promise<string> {
+    const client = await connectMesh({ context: contextOf(mesh(), user) });
     const failure = Promise.withResolvers<Error>();
     try {
       const { localPort } = await client.forward(Number(job), {
@@ -103,6 +103,27 @@ export function jobAccessSuite(
     onTestFinished(() => void other.close());
     await once(other, "listening");
     expect(await readPort((other.address() as AddressInfo).port)).toContain(`a process outside job ${job}`);
+  });
+
+  it("a colleague reaches a port only while the submitter exposes it", async () => {
+    expect(await readPort(port, "amy")).toContain(`gpumesh job update ${job} --expose ${port}`);
+    await type("ann", "job", "update", job, "--expose", `${port}`);
+    expect(await readPort(port, "amy")).toBe("hello\n");
+    expect(await readPort(port + 1, "amy")).toContain("belongs to ann");
+    expect(await readPort(port, "bob")).toContain("another workspace");
+    expect(await type("amy", "job", "exec", job, "--", "true")).toContain("belongs to ann");
+    await type("ann", "job", "update", job, "--expose", "none");
+    expect(await readPort(port, "amy")).toContain("belongs to ann");
+  });
+
+  it("without isolation, a forward through a contributor's job still reaches only that job", async () => {
+    await mesh().client.configure({ userIsolation: false, ownJobsOnly: false });
+    onTestFinished(() => mesh().client.configure({ userIsolation: true, ownJobsOnly: true }));
+    const other = createServer((socket) => socket.end("private")).listen(0, "127.0.0.1");
+    onTestFinished(() => void other.close());
+    await once(other, "listening");
+    expect(await readPort((other.address() as AddressInfo).port)).toContain(`a process outside job ${job}`);
+    expect(await type("amy", "job", "update", job, "--expose", `${port}`)).toContain("only its submitter");
   });
 
   it("a colleague does not get the code by a rerun", async () => {

@@ -48,6 +48,10 @@ export interface ChangeJobRequest {
    * Replaces the dependencies of queued jobs: entries such as `afterok:12` with commas between them, or `none`.
    */
   'after'?: (string);
+  /**
+   * Replaces the ports that colleagues may reach, also of running jobs: `6006,8265`, or `none`. Only the submitter and operators may.
+   */
+  'expose'?: (string);
   '_priority'?: "priority";
   '_time'?: "time";
   '_name'?: "name";
@@ -56,6 +60,7 @@ export interface ChangeJobRequest {
   '_atOnce'?: "atOnce";
   '_variables'?: "variables";
   '_after'?: "after";
+  '_expose'?: "expose";
 }
 
 export interface ChangeJobRequest__Output {
@@ -103,6 +108,10 @@ export interface ChangeJobRequest__Output {
    * Replaces the dependencies of queued jobs: entries such as `afterok:12` with commas between them, or `none`.
    */
   'after'?: (string);
+  /**
+   * Replaces the ports that colleagues may reach, also of running jobs: `6006,8265`, or `none`. Only the submitter and operators may.
+   */
+  'expose'?: (string);
   '_priority'?: "priority";
   '_time'?: "time";
   '_name'?: "name";
@@ -111,4 +120,5 @@ export interface ChangeJobRequest__Output {
   '_atOnce'?: "atOnce";
   '_variables'?: "variables";
   '_after'?: "after";
+  '_expose'?: "expose";
 }
