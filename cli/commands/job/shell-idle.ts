@@ -5,16 +5,16 @@ export const SESSION_FOLDER = "$GPUMESH_ATTEMPT_DIR/rsh/";
  * Shell lines that end once a shell's job was idle for so long. A program works if it uses a GPU, or 1 % of a CPU as for
  * the nodes' idle detector. A GPU whose use is unknown counts as used. The file `$mark` has the time of the last use.
  *
- * @param isAttended a shell condition: whether a user was there since `$mark`
+ * @param hasUser a shell condition: whether a user was there since `$mark`
  */
-export function untilIdle(idleMs: number, isAttended: string): string {
+export function untilIdle(idleMs: number, hasUser: string): string {
   const seconds = Math.ceil(idleMs / 1_000);
   const step = Math.min(5, seconds);
   return `idle=0 ticks=0
 ${CPU_TICKS}
 is_used() {
   before=$ticks ticks=$(cpu_ticks)
-  [ "$((ticks - before))" -ge ${step} ] || [ "$((before - ticks))" -ge ${step} ] || { ${isAttended}; } ||
+  [ "$((ticks - before))" -ge ${step} ] || [ "$((before - ticks))" -ge ${step} ] || { ${hasUser}; } ||
     { [ "$GPUMESH_NUM_GPUS" != 0 ] && nvidia-smi --query-gpu=utilization.gpu --format=csv,noheader,nounits -i "$NVIDIA_VISIBLE_DEVICES" | grep -qvx 0; }
 }
 touch "$mark"
