@@ -6,8 +6,7 @@ import { uptime } from "node:os";
 import { join } from "node:path";
 import { hasErrorCode } from "../../../runtime/errors.ts";
 import { ifExists } from "../../../runtime/if-exists.ts";
-import { NO_DATA } from "../../../transfer/frames.ts";
-import { messagesOn } from "./session.ts";
+import { LOCAL_END, messagesOn } from "./session.ts";
 
 /*
  * Sessions outlast the daemon that began them, and the next one finds them in a folder. Each has a socket of its name there, and
@@ -57,7 +56,7 @@ export async function connectToSession(folder: string, session: string): Promise
 export async function endSession(folder: string, { session, note }: NotedSession): Promise<void> {
   const socket = await connectToSession(folder, session);
   if (socket === null) await rm(join(folder, note), { force: true });
-  else messagesOn(socket).resume().write({ sequence: 0, acknowledged: 0, data: NO_DATA });
+  else messagesOn(socket).resume().write(LOCAL_END);
 }
 
 /** Removes those from before the machine's boot. */

@@ -2,7 +2,7 @@ import { Duplex, PassThrough } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { SftpSession } from "./session.ts";
+import { LOCAL_END, SftpSession } from "./session.ts";
 
 /** A program with its end of a session. Its messages wait in `outbox` until the test delivers or loses them. */
 class End {
@@ -63,4 +63,13 @@ it("keeps only the requests that have no answer", async () => {
   await server.deliverTo(client);
   client.reconnect();
   expect(client.outbox).toMatchObject([{ data: Buffer.from("second") }]);
+});
+
+it("ends when its own node says so, whatever it has received", async () => {
+  const [client, server] = [new End(), new End()];
+  await client.write("request");
+  await client.deliverTo(server);
+  server.reconnect().push(LOCAL_END);
+  await nextTurn();
+  expect([server.read, server.stdin.writableEnded]).toEqual(["request", true]);
 });

@@ -12,6 +12,9 @@ const BUFFERED_BYTES_MAX = 1_048_576;
 type Message = Omit<FolderBytes__Output, "open" | "grant">;
 type Connection = Readable & { write(message: Message): boolean; end(): unknown };
 
+/** The serving node ends a session with this message. It has no sequence number, because that node knows none. */
+export const LOCAL_END: Message = { sequence: 0, acknowledged: 0, data: NO_DATA };
+
 /**
  * One end of an SFTP session that outlasts its connections. Each message reaches the other program once and in order, so open
  * files stay open and no write is repeated. SFTP answers every request, so acknowledgements need no messages of their own.
@@ -67,7 +70,7 @@ export class SftpSession {
   }
 
   #receive({ sequence, acknowledged, data }: Message, connection: Connection): void {
-    if (sequence <= this.#received) return;
+    if (sequence !== LOCAL_END.sequence && sequence <= this.#received) return;
     this.#received = sequence;
     while ((this.#unacknowledged[0]?.sequence ?? Infinity) <= acknowledged) this.#unacknowledged.shift();
     if (data.length === 0) this.#input.end();
