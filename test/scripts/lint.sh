@@ -24,6 +24,7 @@ lint() {
 
 status=0
 lint '(ba)?sh' '(ba|da)?sh' shellcheck --source-path=SCRIPTDIR --external-sources || status=1
-lint py 'python[0-9.]*' ruff check --isolated --no-cache --quiet || status=1
+# No folder of this repository is a Python package, not even model/.
+lint py 'python[0-9.]*' ruff check --isolated --config 'src = []' --no-cache --quiet || status=1
 actionlint .github/workflows/*.yml || status=1
 exit "$status"
