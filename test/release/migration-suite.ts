@@ -15,6 +15,7 @@ import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type * as Client from "../../cli/client/client.ts";
 import { FORMAT } from "../../model/format.ts";
+import { HANG_MS } from "../../runtime/testing/hang.ts";
 import { install } from "../harness/install.ts";
 import { TestDaemon } from "../harness/test-daemon.ts";
 import { TestMesh } from "../harness/test-mesh.ts";
@@ -264,12 +265,16 @@ export function itMigratesFrom(released: Release, ending: Ending): void {
       });
     };
     const mustDie = ending === "killed" && released !== LAST_RELEASE;
-    await mesh.until(async () => {
-      await Promise.all(mesh.daemons.filter(({ hasEnded }) => hasEnded).map(start));
-      if (mustDie && restarted.size < names.length) return false;
-      const nodes = await mesh.client.nodes();
-      return nodes.every(({ version, state }) => version === present && state !== "lost");
-    }, "all nodes to register with this version");
+    await mesh.until(
+      async () => {
+        await Promise.all(mesh.daemons.filter(({ hasEnded }) => hasEnded).map(start));
+        if (mustDie && restarted.size < names.length) return false;
+        const nodes = await mesh.client.nodes();
+        return nodes.every(({ version, state }) => version === present && state !== "lost");
+      },
+      "all nodes to register with this version",
+      (1 + names.length) * HANG_MS,
+    );
   }
 
   async function killAll(): Promise<void> {
