@@ -2,18 +2,19 @@ import { hash } from "node:crypto";
 import { existsSync, mkdirSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
+import { isConfined, type Principal } from "../../model/users/principal.ts";
 import { listNames } from "../../runtime/list-names.ts";
 import { isBlockDigest } from "../../transfer/digest.ts";
 import { writeMark } from "../../runtime/node-files.ts";
 
 /**
- * The digests whose bytes the users of one workspace have sent to this node, as empty files. Such a user is spared the upload of
- * those alone, because anybody may learn a digest.
+ * The digests whose bytes one user has sent to this node, as empty files. That user is spared the upload of those alone, because
+ * anybody may learn a digest.
  */
 export class Receipts {
   readonly #folder: string | undefined;
 
-  /** @param folder from `receiptsFolder`; undefined for a user of the whole mesh, who needs none */
+  /** @param folder from `receiptsFolder`; undefined for an operator of the whole mesh, who needs none */
   constructor(folder: string | undefined) {
     this.#folder = folder;
   }
@@ -29,8 +30,21 @@ export class Receipts {
   }
 }
 
-export function receiptsFolder(root: string, workspace: string | undefined): string | undefined {
-  return workspace && join(root, hash("sha256", workspace));
+export function receiptsFolder(root: string, user: Principal): string | undefined {
+  return isConfined(user) ? join(root, nameFolder(user.workspace ?? "", user.name)) : undefined;
+}
+
+/** @param user empty for any user of the workspace, which is all that a leader of the last release asks */
+export async function hasReceipt(
+  root: string,
+  workspace: string,
+  user: string,
+  id: string,
+): Promise<boolean> {
+  const start = nameFolder(workspace, user);
+  return (await listNames(root)).some(
+    (name) => name.startsWith(start) && new Receipts(join(root, name)).has(id),
+  );
 }
 
 /** Deletes the receipts for bytes that the node no longer has. */
@@ -38,7 +52,11 @@ export async function collectReceipts(
   root: string,
   isStored: (digest: string) => Promise<boolean>,
 ): Promise<void> {
-  for (const workspace of await listNames(root))
-    for (const digest of await listNames(join(root, workspace)))
-      if (!(await isStored(digest))) await rm(join(root, workspace, digest));
+  for (const user of await listNames(root))
+    for (const digest of await listNames(join(root, user)))
+      if (!(await isStored(digest))) await rm(join(root, user, digest));
+}
+
+function nameFolder(workspace: string, user: string): string {
+  return hash("sha256", workspace) + (user && hash("sha256", user));
 }

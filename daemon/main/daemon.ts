@@ -419,8 +419,8 @@ export class Daemon {
 
   #createHttpService({ blobStore, receiptsRoot }: NodeStorage): HttpService {
     return new HttpService({
-      takeContent: (messages, workspace) =>
-        blobStore.take(messages, new Receipts(receiptsFolder(receiptsRoot, workspace))),
+      takeContent: (messages, user) =>
+        blobStore.take(messages, new Receipts(receiptsFolder(receiptsRoot, user))),
       self: this.#config.name,
       context: this.#apiContext(),
       trail: this.#trail,

@@ -30,10 +30,10 @@ const OTHER_CODECS = /^application\/(?:(?:x-)?proto|grpc|connect\+(?!json))/;
 export interface CallSources {
   readonly context: ApiContext;
   readonly trail: AuditTrail;
-  /** Serves `PutContent` for a caller who is limited to this workspace, or to none. */
+  /** Serves `PutContent` for this caller. */
   readonly takeContent: (
     messages: AsyncIterable<PutContentInput__Output>,
-    workspace: string | undefined,
+    user: Principal,
   ) => AsyncIterable<PutContentOutput>;
   /** The name of this daemon. */
   readonly self: string;
@@ -138,14 +138,14 @@ async function putContent(
   { takeContent }: CallSources,
   { requestType, responseType }: Method,
   body: Uint8Array,
-  { workspace }: Principal,
+  user: Principal,
 ): Promise<object> {
   const messages = Buffer.from(body)
     .toString()
     .trim()
     .split("\n")
     .map((line) => readRequest(requestType, Buffer.from(line)));
-  const replies = await Readable.from(takeContent(Readable.from(messages), workspace))
+  const replies = await Readable.from(takeContent(Readable.from(messages), user))
     .toArray()
     .catch((error: unknown) => {
       throw new CallError(status.ABORTED, errorMessage(error));

@@ -12,7 +12,7 @@ import { formatAccount } from "../../../model/users/account.ts";
 import { isConfined, type Principal } from "../../../model/users/principal.ts";
 import { Interrupted } from "../../../transfer/faults.ts";
 import { TREE_FILES_MAX } from "../../../transfer/manifest.ts";
-import { Receipts, receiptsFolder } from "../../artifacts/receipts.ts";
+import { hasReceipt, Receipts, receiptsFolder } from "../../artifacts/receipts.ts";
 import { makeSecondCopy } from "../../artifacts/second-copy.ts";
 import { CallError, callErrorOf } from "../../mesh/call-error.ts";
 import { findUser, userOfJob } from "../../executor/run-as.ts";
@@ -44,7 +44,7 @@ export function contentCalls(
         const sender = {
           publicKey: peerKey(call),
           root: { owner, isCode: call.request.isCode || undefined },
-          receipts: receiptsFolder(receiptsRoot, authenticate(call).workspace),
+          receipts: receiptsFolder(receiptsRoot, authenticate(call)),
         };
         const { bavail, bsize } = await statfs(dirname(transfers.store));
         const limits = { filesMax: TREE_FILES_MAX, freeBytes: bavail * bsize };
@@ -63,7 +63,7 @@ export function contentCalls(
     },
     PutContent: (call) => {
       answer(call, async () => {
-        const receipts = new Receipts(receiptsFolder(receiptsRoot, authenticate(call).workspace));
+        const receipts = new Receipts(receiptsFolder(receiptsRoot, authenticate(call)));
         for await (const message of blobStore.take(call.iterator({ destroyOnReturn: false }), receipts))
           call.write(message);
         call.end();
@@ -118,11 +118,11 @@ export function contentPeerCalls(
         (error: unknown) => callback(faultOf(error)),
       );
     },
-    HasContent: unary(async ({ request: { id, workspace } }) => ({
+    HasContent: unary(async ({ request: { id, workspace, user } }) => ({
       found:
-        workspace === ""
+        workspace === "" && user === ""
           ? (await blobStore.has(id)) || (await transfers.hasRoot(id))
-          : new Receipts(receiptsFolder(receiptsRoot, workspace)).has(id),
+          : await hasReceipt(receiptsRoot, workspace, user, id),
     })),
     AppendLogs: unary(async ({ request }) => ({
       sizes: await logCopies.append(request.origin, request.ranges),

@@ -88,10 +88,10 @@ it("gives a user of one workspace nothing for the digest of another's upload", a
     fs.writeFileSync(join(folder, "secret"), "secret\n");
     const files = [{ type: "file", path: "secret" }] as const;
     const tree = await mesh.client.putTree(folder, files);
-    await expect(ann.setDataSet("taken", tree)).rejects.toThrow("no user of workspace vision has uploaded");
+    await expect(ann.setDataSet("taken", tree)).rejects.toThrow("ann has not uploaded");
     const code = await mesh.client.putContent(() => Readable.from([Buffer.from("code")]));
     await expect(ann.submit('{ "name": "taken", "pool": "n1", "command": "ls" }', { code })).rejects.toThrow(
-      "no user of workspace vision",
+      "ann has not uploaded",
     );
     const sent: number[] = [];
     for (const name of ["own", "again"])

@@ -10,6 +10,10 @@ export interface HasContentRequest {
    * If set, it counts only if a user of this workspace has uploaded it to the node.
    */
   'workspace'?: (string);
+  /**
+   * If set, it counts only if this user has.
+   */
+  'user'?: (string);
 }
 
 /**
@@ -21,4 +25,8 @@ export interface HasContentRequest__Output {
    * If set, it counts only if a user of this workspace has uploaded it to the node.
    */
   'workspace': (string);
+  /**
+   * If set, it counts only if this user has.
+   */
+  'user': (string);
 }
