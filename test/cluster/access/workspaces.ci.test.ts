@@ -1,17 +1,10 @@
 import { randomUUID } from "node:crypto";
-import { chmodSync, readFileSync } from "node:fs";
-import { request } from "node:https";
-import { join } from "node:path";
-import { text } from "node:stream/consumers";
-import type { ClientDuplexStream } from "@grpc/grpc-js";
+import { chmodSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { readContext } from "../../../cli/client/context.ts";
-import { openDaemonChannel } from "../../../cli/client/daemon-channel.ts";
-import { batchAiRoutes } from "../../../daemon/http/batch-ai/answer-batch-ai.ts";
-import { declarationOf, isCallName, methodName, type CallName } from "../../../proto/api-calls.ts";
-import wire from "../../../proto/gen/wire.json" with { type: "json" };
+import { declarationOf, type CallName } from "../../../proto/api-calls.ts";
 import { makeInstalledLike } from "../../harness/installed-like.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
+import { ALL_CALLS, openCaller, readOverHttps, type Caller } from "./caller.ts";
 import { addUser, contextOf, jobAccessSuite, typeAs } from "./job-access-suite.ts";
 
 let mesh: TestMesh;
@@ -33,9 +26,7 @@ describe("without containers", () => {
 });
 
 describe("names from another workspace", () => {
-  const CALLS = Object.keys(wire.services.Api.methods)
-    .filter(isCallName)
-    .filter((name) => declarationOf(name).scope !== "mesh");
+  const CALLS = ALL_CALLS.filter((name) => declarationOf(name).scope !== "mesh");
   const READS = CALLS.filter((name) => declarationOf(name).role === "reader");
   const job = { name: "mine", slotsPerNode: 1, command: "sleep 600" };
   const jobs: number[] = [];
@@ -47,9 +38,9 @@ describe("names from another workspace", () => {
     const { client } = mesh;
     const workspace = "canary-space";
     await Promise.all([addUser(mesh, "vera", "vision", "owner"), addUser(mesh, "canary-user", workspace)]);
-    owner = await openCaller(mesh.contextDir, "script", {});
-    vera = await openCaller(contextOf(mesh, "vera"), "vera-script", { workspace: "vision" });
-    const other = await openCaller(contextOf(mesh, "canary-user"), "canary-token", { workspace });
+    owner = await openOwnerOf(mesh.contextDir, "script", {});
+    vera = await openOwnerOf(contextOf(mesh, "vera"), "vera-script", { workspace: "vision" });
+    const other = await openOwnerOf(contextOf(mesh, "canary-user"), "canary-token", { workspace });
     const submit = async (caller: Caller, more: object): Promise<void> => {
       const reply = await caller.call("SubmitJob", jobRequest(more));
       expect(reply).toContain('"faults":[]');
@@ -123,20 +114,8 @@ describe("names from another workspace", () => {
         open: { jobId: id },
       })),
     ];
-    const answers = [await caller.https("GET", "/metrics")];
-    const params: Record<string, string> = {
-      workspace: "vision",
-      experiment: "default",
-      job: `mine-${jobs[0]}`,
-    };
-    for (const { method, path } of batchAiRoutes)
-      if (method === "GET" || path.includes("/list"))
-        answers.push(
-          await caller.https(
-            method,
-            path.replaceAll(/:(\w+)/g, (_, name: string) => params[name] ?? "x"),
-          ),
-        );
+    const params = { workspace: "vision", experiment: "default", job: `mine-${jobs[0]}` };
+    const answers = [...(await readOverHttps(caller, params))];
     for (const name of calls)
       for (const one of requests) answers.push(`${name}: ${await caller.call(name, one)}`);
     return answers;
@@ -169,50 +148,10 @@ describe("names from another workspace", () => {
   });
 });
 
-interface Caller {
-  /** The reply as JSON, a stream's first message, or the error. */
-  call(name: CallName, message: object): Promise<string>;
-  https(method: string, path: string, body?: object): Promise<string>;
-  close(): void;
-}
-
-async function openCaller(
+async function openOwnerOf(
   context: string,
   tokenName: string,
   scope: { readonly workspace?: string },
 ): Promise<Caller> {
-  const channel = openDaemonChannel(mesh.daemon("n1").address, await readContext(context));
-  const api = channel.api as unknown as Record<
-    Uncapitalize<CallName>,
-    (...words: unknown[]) => ClientDuplexStream<object, object>
-  >;
-  const { url, token } = await mesh.client.createApiToken(tokenName, { role: "owner", ...scope });
-  const options = {
-    ca: readFileSync(join(mesh.contextDir, "ca.pem")),
-    headers: { authorization: `Bearer ${token}` },
-  };
-  return {
-    call: (name, fields) =>
-      new Promise((resolve) => {
-        const message = { requestId: randomUUID(), ...fields };
-        const method = wire.services.Api.methods[name];
-        const done = (error?: Error | null, reply: object = {}): void =>
-          resolve(error ? String(error) : JSON.stringify(reply));
-        const send = api[methodName(name)].bind(api);
-        if (!("responseStream" in method)) return void send(message, done);
-        const stream = "requestStream" in method ? send().end(message) : send(message);
-        stream.on("error", done).on("end", done);
-        stream.once("data", (reply: object) => {
-          done(null, reply);
-          stream.cancel();
-        });
-      }),
-    https: (method, path, body) =>
-      new Promise((resolve, reject) => {
-        request(`${url}${path}`, { method, ...options }, (response) => resolve(text(response)))
-          .on("error", reject)
-          .end(JSON.stringify(body));
-      }),
-    close: () => channel.close(),
-  };
+  return openCaller(mesh, context, await mesh.client.createApiToken(tokenName, { role: "owner", ...scope }));
 }
