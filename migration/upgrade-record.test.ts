@@ -61,6 +61,22 @@ describe("a failure that has only its message", () => {
     expect(upgrade(job)).toBe(job);
   });
 
+  it.each([
+    ["its export was denied: 403", "export"],
+    ["image a:1 was not found: check its name", "image"],
+  ])("%s gets the blame %s while its attempt is still being stopped", (reason, blame) => {
+    const cluster = new TestCluster();
+    cluster.register("dev1");
+    const id = cluster.submit();
+    cluster.place(id, "dev1");
+    const job = cluster.job(id);
+    assert(job.state.kind === "starting");
+    const attempt = { ...job.state.attempt, format: 6 };
+    const outcome = { kind: "fail", exitCode: 1, reason } as const;
+    const state = { kind: "terminating", attempt, startedAt: null, outcome } as const;
+    expect(upgrade({ ...job, state }).state).toMatchObject({ outcome: { blame } });
+  });
+
   it("blames the export that was denied", () => {
     const state = { kind: "failed", endedAt: 1, exitCode: 1, reason: "its export was denied: 403" } as const;
     expect(upgrade({ ...refusedJob("no"), state }).state).toEqual({ ...state, blame: "export" });

@@ -2,7 +2,7 @@
  * Voters decode a record at different times. So nothing here may change a record that today's state machine has written,
  * whatever text a job has put into it.
  */
-import type { ImageBlame } from "../model/job/blame.ts";
+import type { Blame, ImageBlame } from "../model/job/blame.ts";
 import { isDeclared, isPassedOver } from "../model/job/declared-saves.ts";
 import { isLive, type JobRecord, type JobSummary, type PastAttempt } from "../model/job/job.ts";
 import { isStopAtMark } from "../state/preemption.ts";
@@ -10,6 +10,7 @@ import type { StateRecord } from "../state/records.ts";
 import { isTooOldToRoll } from "./rolling.ts";
 import { upgradeAttempt } from "./upgrade-attempt.ts";
 
+const BLAME_FORMAT = 7;
 /** The words of releases before format 7, whose records have no blame. */
 const EXPORT_DENIED = "its export was denied";
 const OF_IMAGE =
@@ -19,7 +20,7 @@ const OF_ACCESS = /check the name of its registry|(?:without|with this node's) c
 /** A record that any release stored, as today's code reads it. Returns the same object if nothing differs. */
 export function upgradeRecord(record: StateRecord): StateRecord {
   if (record.kind !== "job") return record;
-  const job = upgradeState(blameImages(record.job));
+  const job = upgradeState(blameImages(blamePendingOutcome(record.job)));
   return job === record.job ? record : { ...record, job };
 }
 
@@ -33,6 +34,18 @@ function upgradeState(job: JobSummary): JobSummary {
   return attempt === state.attempt ? labelled : { ...labelled, state: { ...state, attempt } };
 }
 
+/** Today's state machine ends such an attempt, and stores the outcome as it is. */
+function blamePendingOutcome(job: JobSummary): JobSummary {
+  const { state } = job;
+  if (state.kind !== "terminating" || (state.attempt.format ?? 0) >= BLAME_FORMAT) return job;
+  const { outcome } = state;
+  if ((outcome.kind !== "fail" && outcome.kind !== "retry") || outcome.blame !== undefined) return job;
+  const blame: Blame | undefined = outcome.reason.startsWith(EXPORT_DENIED)
+    ? "export"
+    : readImageBlame({ outcome });
+  return blame === undefined ? job : { ...job, state: { ...state, outcome: { ...outcome, blame } } };
+}
+
 function blameImages(job: JobSummary): JobSummary {
   if (job.history.every((past) => readImageBlame(past) === undefined)) return job;
   const history = job.history.map((past) => {
@@ -43,7 +56,10 @@ function blameImages(job: JobSummary): JobSummary {
 }
 
 /** The blame that only the reason has. */
-function readImageBlame({ format, outcome }: PastAttempt): ImageBlame | undefined {
+function readImageBlame({
+  format,
+  outcome,
+}: Pick<PastAttempt, "format" | "outcome">): ImageBlame | undefined {
   if (format !== undefined || (outcome.kind !== "fail" && outcome.kind !== "retry")) return undefined;
   if (outcome.blame !== undefined || !OF_IMAGE.test(outcome.reason)) return undefined;
   return OF_ACCESS.test(outcome.reason) ? "imageAccess" : "image";
