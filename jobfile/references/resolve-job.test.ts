@@ -97,6 +97,19 @@ it.each([
   expect(resolve(file)).toContain(reason);
 });
 
+it.each([
+  ["env: {AUTH: Bearer $API_KEY}", { AUTH: "Bearer long value", MASKED_API_KEY: "long value" }],
+  ["env: {A: $API_KEY}", { A: "long value", MASKED_API_KEY: "long value" }],
+  ["env: {A: $RUN/a, B: $RUN/b}", { A: "long value/a", B: "long value/b", MASKED_RUN: "long value" }],
+  ["env: {HF_TOKEN: $API_KEY}", { HF_TOKEN: "long value" }],
+  ["env: {A: $RUN}", { A: "long value" }],
+  ["checkpoint: out/$RUN", {}],
+])("each value that %j takes from the shell is a secret by itself", (file, values) => {
+  const { secrets = [], values: found } = resolve(file, { ...CLI, shell: () => "long value" }) as Entries;
+  expect(found).toEqual(values);
+  expect(secrets).toEqual(Object.keys(values).map((name) => ({ name })));
+});
+
 it("the shell resolves all of a secret for nodes that expand none", () => {
   const resolved = resolve('secrets: {A: "${HOME}/a"}', { ...CLI, expandsSecrets: () => false });
   expect(resolved).toMatchObject({ secrets: [{ name: "A" }], values: { A: "/ada/a" } });

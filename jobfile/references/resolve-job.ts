@@ -5,6 +5,7 @@ import { DOLLAR, listNames, type Template } from "../../model/text/template.ts";
 import { isObject, type Entries } from "../merge-patch.ts";
 import { withLongNames } from "../run-names.ts";
 import { PLACEHOLDER } from "../sweep/literal-values.ts";
+import { listMaskedParts } from "./masked-parts.ts";
 import { Resolver, toSource, toText, Unresolved, type Source, type Value } from "./resolver.ts";
 
 /** What lies outside a job file. */
@@ -71,6 +72,11 @@ function rewrite(written: Entries, surroundings: Surroundings): ResolvedJob {
       secretValues.set(name, toText({ parts }) ?? hidden);
       lists.secrets.push({ name, ...(toText({ parts }) === null && { expand: true }) });
     }
+  }
+  for (const [name, value] of listMaskedParts([...resolver.takenFromShell], [...secretValues])) {
+    if (variables.some((one) => one.name === name)) continue;
+    secretValues.set(name, value);
+    lists.secrets.push({ name });
   }
   const { environmentVariables: _, secrets: __, ...others } = job;
   const properties = changeTexts(others, [], (text, kind, path, name) => {

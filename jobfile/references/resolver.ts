@@ -54,6 +54,8 @@ const DEPTH_MAX = 1_100;
 export class Resolver {
   /** The names that nothing but the image can have. */
   readonly leftToImage = new Set<string>();
+  /** The values of the shell that variables and secrets have taken, by their names there. */
+  readonly takenFromShell = new Map<string, string>();
   readonly #scope: Scope;
   readonly #done = new Map<Source, Value>();
   readonly #open = new Set<Source>();
@@ -109,11 +111,14 @@ export class Resolver {
     const { name, fallback, isDoubtful } = reference;
     const found = this.#findInJob(reference, source) ?? this.#findInShell(reference, source);
     if (isDoubtful && source.kind === "secret") {
-      if (found === undefined) return only(`$${name}`);
+      // In an env file, bash and Docker Compose take it for a reference.
+      if (found === undefined && source.above === undefined) return only(`$${name}`);
       throw new Unresolved(
         source,
-        `$${name}, which may be a variable or a part of a password`,
-        `\${${name}} for the variable${adviseOnText(source)}`,
+        found === undefined
+          ? "a $NAME that is not set, or a part of a password"
+          : `$${name}, which may be a variable or a part of a password`,
+        `${found === undefined ? "${NAME} for a variable that is set" : `\${${name}} for the variable`}${adviseOnText(source)}`,
       );
     }
     if (fallback !== undefined) {
@@ -174,6 +179,7 @@ export class Resolver {
         `\${${name}}, which your shell sets and the image may set too`,
         `one of the two. For your value, add --env ${name}; for the image's, submit with: env -u ${name} gpumesh ...`,
       );
+    if (source.isShown !== true) this.takenFromShell.set(name, text);
     return this.#insert({ parts: text === "" ? [] : [text], isHidden: true, isChanged: true }, source);
   }
 

@@ -12,7 +12,8 @@ export function looksLikeCredential(name: string): boolean {
   if (name === "GOOGLE_APPLICATION_CREDENTIALS" || NOT_FIRST.has(words[0] ?? "")) return false;
   return words.some((word, index) => {
     const before = words[index - 1] ?? "";
-    const isCredential = word === "KEY" ? !NOT_BEFORE_KEY.has(before) : CREDENTIAL.test(word);
+    const isCredential =
+      word === "KEY" ? !NOT_BEFORE_KEY.has(before) : CREDENTIAL.test(word) || PAIR.test(`${before}_${word}`);
     if (!isCredential || (word === "TOKEN" && NOT_BEFORE_TOKEN.has(before))) return false;
     return words.slice(index + 1).every((after) => QUALIFIERS.has(after));
   });
@@ -20,6 +21,10 @@ export function looksLikeCredential(name: string): boolean {
 
 const CREDENTIAL =
   /^(?:TOKEN|SECRET|[A-Z]*PASSWORD|PASSWD|PASSPHRASE|PAT|SAS|CREDENTIALS?|(?:API|ACCESS|SECRET|AUTH)(?:KEY|TOKEN))$/;
+
+/** Words that mean a credential only after certain others: `FORWARD_PASS` is none. */
+const PAIR =
+  /^(?:(?:DB|DATABASE|[A-Z]*SQL|PG|POSTGRES|MONGO|REDIS|SMTP|E?MAIL|S?FTP|SSH|PROXY|REGISTRY|ADMIN|ROOT|USER)_PASS|CONN(?:ECTION)?_STR(?:ING)?)$/;
 
 const wordSet = (words: string): ReadonlySet<string> => new Set(words.split(" "));
 

@@ -24,3 +24,32 @@ it("credentials are told by their names, by being stored in the mesh, and by the
 it("of a batch script's variables only the credentials are masked", () => {
   expect(list({ ...HIDDEN, SBATCH_SCRIPT_0: "#!/bin/sh" })).toEqual({ ...list(HIDDEN), others: [] });
 });
+
+it("the variables that were given to a batch script are masked as in any job", () => {
+  const script = { ...HIDDEN, SBATCH_SCRIPT_0: "#!/bin/sh", SBATCH_SCRIPT_GIVEN: "DB HF_TOKEN" };
+  expect(list(script)).toEqual({ ...list(HIDDEN), others: [HIDDEN.DB] });
+});
+
+it("a number is masked only under a credential's name", () => {
+  expect(list({ LR: "0.000125", EPS: "-1.25e-08", SEED: "20270105", DB_PASSWORD: "12345678" })).toEqual({
+    credentials: ["12345678", "stored", "plain key"],
+    others: [],
+  });
+});
+
+it("a value of the shell is a credential if its name there is one", () => {
+  expect(list({ MASKED_GH_TOKEN: "token", MASKED_USE_AUTH_TOKEN: "switch" })).toEqual({
+    credentials: ["token", "stored", "plain key"],
+    others: ["switch"],
+  });
+});
+
+it("the text between the references of a secret is masked", () => {
+  const sealed = "https://hook/pa${DOLLAR}word/${GPUMESH_JOB_ID}/more$HOME";
+  const secrets = [{ name: "HOOK", sealed, expand: true } as const];
+  expect(listMaskedValues({ environment: [], secrets }, () => [sealed]).others).toEqual([
+    sealed,
+    "https://hook/pa$word/",
+    "/more",
+  ]);
+});

@@ -1,4 +1,5 @@
 import type { JobSpec, NamedValue } from "../job/job.ts";
+import { DOLLAR } from "../text/template.ts";
 import { looksLikeCredential } from "./credential-names.ts";
 import { isVolumeSecret, REGISTRY_PASSWORD, secretsIn, type Secret } from "./secret.ts";
 
@@ -12,23 +13,49 @@ export interface MaskedValues {
 
 type Spec = Pick<JobSpec, "environment" | "secrets" | "container" | "volumes" | "export" | "resumeBucket">;
 
+/** Before a name of the submitter's shell, it names a secret that is there only to be masked. */
+export const MASKED_PREFIX = "MASKED_";
+/** A batch script's secret that names those which its submitter gave on purpose, with spaces between them. */
+export const GIVEN_TO_SCRIPT = "SBATCH_SCRIPT_GIVEN";
+
+const NUMBER = /^[-+]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d{1,3})?$/i;
+const REFERENCE = new RegExp(String.raw`\$\{(?!${DOLLAR.name}\})\w+\}|\$[A-Za-z_]\w*`);
 const PASSWORD_IN_URL = /:\/\/[^\s/:@]*:([^\s/@]+)@/g;
 
 /** @param valuesOf the values that a secret has had for the job */
 export function listMaskedValues(spec: Spec, valuesOf: (secret: Secret) => readonly string[]): MaskedValues {
   const secrets = secretsIn(spec);
-  const rest = secrets.filter((secret) => !isCredential(secret)).flatMap(valuesOf);
+  const rest = secrets.filter((secret) => !isCredential(secret));
+  const textsOf = (secret: Secret): readonly string[] =>
+    secret.expand ? valuesOf(secret).flatMap(withFixedParts) : valuesOf(secret);
+  const given = new Set(
+    secrets
+      .filter(({ name }) => name === GIVEN_TO_SCRIPT)
+      .flatMap(valuesOf)
+      .flatMap((names) => names.split(" ")),
+  );
+  // The other secrets of a batch script are its text and all variables of its submitter's shell, such as HOME.
+  const chosen = isBatchScript(spec) ? rest.filter(({ name }) => given.has(name)) : rest;
   return {
     credentials: [
-      ...secrets.filter(isCredential).flatMap(valuesOf),
-      ...spec.environment.filter(isCredential).map(({ value }) => value),
-      ...rest.flatMap((value) =>
-        Array.from(value.matchAll(PASSWORD_IN_URL), ([, password = ""]) => password),
-      ),
+      ...secrets.filter(isCredential).flatMap(textsOf),
+      ...spec.environment
+        .filter(isCredential)
+        .flatMap(({ value, literal }) => (literal ? [value] : withFixedParts(value))),
+      ...rest
+        .flatMap(valuesOf)
+        .flatMap((value) => Array.from(value.matchAll(PASSWORD_IN_URL), ([, password = ""]) => password)),
     ],
-    // The secrets of a batch script are its text and all variables of its submitter's shell, such as HOME.
-    others: isBatchScript(spec) ? [] : rest,
+    others: chosen.flatMap(textsOf).filter((text) => !NUMBER.test(text)),
   };
+}
+
+/** A text that a node expands, and what stands between its references. */
+function withFixedParts(text: string): readonly string[] {
+  const parts = text
+    .split(REFERENCE)
+    .map((part) => part.replaceAll(`\${${DOLLAR.name}}`, () => DOLLAR.value));
+  return [...new Set([text, ...parts])].filter((part) => part !== "");
 }
 
 /** Whether the job may have such values. */
@@ -38,7 +65,8 @@ export function mayHaveMaskedValues(spec: Spec): boolean {
 
 /** A batch script writes its output among its results and into its checkpoint, from where other jobs get it unmasked. */
 export function mayPrintCredentialsIntoFiles(spec: Spec): boolean {
-  return isBatchScript(spec) && [...(spec.secrets ?? []), ...spec.environment].some(isCredential);
+  const variables = [...(spec.secrets ?? []), ...spec.environment];
+  return isBatchScript(spec) && variables.some((one) => isCredential(one) || one.name === GIVEN_TO_SCRIPT);
 }
 
 function isBatchScript({ secrets = [] }: Pick<JobSpec, "secrets">): boolean {
@@ -47,7 +75,6 @@ function isBatchScript({ secrets = [] }: Pick<JobSpec, "secrets">): boolean {
 
 function isCredential(variable: Secret | NamedValue): boolean {
   const { name } = variable;
-  return (
-    "kept" in variable || name === REGISTRY_PASSWORD || isVolumeSecret(name) || looksLikeCredential(name)
-  );
+  if ("kept" in variable || name === REGISTRY_PASSWORD || isVolumeSecret(name)) return true;
+  return looksLikeCredential(name.startsWith(MASKED_PREFIX) ? name.slice(MASKED_PREFIX.length) : name);
 }

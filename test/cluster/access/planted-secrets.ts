@@ -75,6 +75,13 @@ export const WAYS_INTO_JOBS: Readonly<Record<string, (planting: Planting) => Pro
   "a job file's secret": ({ value, shell }) => writeJob(shell, { secrets: { VALUE: value } }).type(SUBMIT),
   "a job file's reference": ({ value, shell }) =>
     writeJob(shell, { env: { VALUE: `\${MINE}` } }).type(`MINE=${value} ${SUBMIT}`),
+  "a part of a variable": ({ value, shell }) =>
+    writeJob(shell, {
+      env: { AUTH: "Bearer ${MINE}" },
+      command: "VALUE=${AUTH#Bearer } sh leak.sh VALUE",
+    }).type(`MINE=${value} ${SUBMIT}`),
+  "a secret with a reference for the node": ({ value, shell }) =>
+    shell.write("my.env", `VALUE=${value}/\${GPUMESH_JOB_ID}\n`).type(`${RUN} --env-file my.env ${LEAK}`),
   "a job preparation": ({ value, shell }) =>
     writeJob(shell, { secrets: { VALUE: value }, jobPreparation: { commandLine: "sh leak.sh VALUE" } }).type(
       SUBMIT,
@@ -95,6 +102,11 @@ export const WAYS_INTO_JOBS: Readonly<Record<string, (planting: Planting) => Pro
     shell
       .write("job.sbatch", "#!/bin/bash\nsh leak.sh WANDB_API_KEY\n")
       .type(`WANDB_API_KEY=${value} gpumesh slurm sbatch --upload job.sbatch`),
+  "a batch script's env file": ({ value, shell }) =>
+    shell
+      .write("job.sh", "#!/bin/bash\n#SBATCH -n 1\nsh leak.sh VALUE\n")
+      .write("my.env", `VALUE=${value}\n`)
+      .type("gpumesh job submit --upload --env-file my.env job.sh"),
   "a rerun": ({ value, shell }) =>
     shell.type(`job=$(VALUE=old ${RUN} --secret VALUE ${LEAK}); gpumesh job wait $job || true
       gpumesh job rerun $job --env VALUE=${value}`),

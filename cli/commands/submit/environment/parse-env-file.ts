@@ -27,6 +27,8 @@ const WITHOUT_QUOTES: readonly Ambiguity[] = [
   [/(?:^|:|\$\{\w+:?-)~(?:[/:}]|$)|^~[a-z][\w-]*\//, "a ~, which only a shell expands: write ${HOME}"],
   [/\\\$/, String.raw`\$ outside double quotes: add them`],
   [/\$\{\w+:?-["']/, "quotes in a default: put them around the whole value"],
+  [/\\(?:\W|$)/, "a backslash, which only a shell removes: write the value in double quotes without it"],
+  [/(["']).*\1/, "quotes inside it, which only a shell removes: put them around the whole value"],
   [/^[“”„‘’]/, "curly quotes: write straight ones"],
 ];
 
