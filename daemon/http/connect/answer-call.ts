@@ -1,5 +1,5 @@
 import { Readable } from "node:stream";
-import { status, type ClientReadableStream } from "@grpc/grpc-js";
+import { status, type ClientReadableStream, type Metadata } from "@grpc/grpc-js";
 import { declarationOf, isCallName, methodName, type CallName } from "../../../proto/api-calls.ts";
 import { endOfStream, messageOfStream } from "../../../proto/envelope.ts";
 import type { PutContentInput__Output } from "../../../proto/gen/gpumesh/v1/PutContentInput.ts";
@@ -10,6 +10,7 @@ import wire from "../../../proto/gen/wire.json" with { type: "json" };
 import { errorMessage } from "../../../runtime/errors.ts";
 import type { Principal } from "../../../model/users/principal.ts";
 import { freshStore, type ApiContext } from "../../api/api-context.ts";
+import { forwardedFor } from "../../api/middleware/forward.ts";
 import { askLeader } from "../../api/middleware/ask-leader.ts";
 import type { AuditTrail } from "../../api/audit/audit-trail.ts";
 import { noteCall, subjectOf } from "../../api/middleware/audit-entry.ts";
@@ -80,8 +81,10 @@ export async function answerCall(
     const body = method.responseStream === true ? bodyOf(portRequest.body) : portRequest.body;
     const request = readRequest(method.requestType, body);
     subject = subjectOf(request);
-    if (method.responseStream === true) await authorizeRequest(context, holder, method.name, request);
-    if (method.responseStream === true) return stream(streamed(sources, method, request, signal));
+    if (method.responseStream === true) {
+      await authorizeRequest(context, holder, method.name, request);
+      return stream(streamed(sources, method, request, holder, signal));
+    }
     const answer = await reply(sources, call, request, holder);
     noteCall(trail, { caller, call, subject: subjectOf(request, answer), error: null });
     return json(200, toJson(method.responseType, answer));
@@ -168,17 +171,18 @@ async function reply(
   return askLeader(context, self, `api.${methodName(name as CallName)}`, request) as Promise<object>;
 }
 
-/** The answers of this daemon's own gRPC service, which knows where logs and files are. */
+/** The answers that the holder gets from this daemon's own gRPC service, which knows where logs and files are. */
 async function* streamed(
   { context, self }: CallSources,
   { name, responseType }: Method,
   request: object,
+  holder: Principal,
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array> {
-  type Streaming = (request: object) => ClientReadableStream<object>;
+  type Streaming = (request: object, metadata: Metadata) => ClientReadableStream<object>;
   const api = context.peers.connection(self)?.api as unknown as
     Readonly<Record<string, Streaming>> | undefined;
-  const call = api?.[methodName(name)]?.(request);
+  const call = api?.[methodName(name)]?.(request, forwardedFor(holder));
   if (call === undefined) throw new Error(`this daemon cannot call its own ${name}`);
   const hangUp = (): void => call.cancel();
   signal.addEventListener("abort", hangUp, { once: true });
