@@ -15,7 +15,6 @@ import { CallError, callErrorOf } from "../../mesh/call-error.ts";
 import { abortedBy, waitForDrain, writeAll } from "../../mesh/server-streams.ts";
 import type { HeldLogChunk } from "../../../proto/gen/gpumesh/v1/HeldLogChunk.ts";
 import type { JobReader } from "./job-reader.ts";
-import { readMaskedFile } from "./masked-output.ts";
 import { refuseRemoved, type LogSource } from "./read-log.ts";
 import { listCheckpoint, relayFromHolder } from "./checkpoint-files.ts";
 import { locateFiles, type Neighbours } from "./locate-files.ts";
@@ -84,7 +83,7 @@ export async function readJobFile(
       },
     });
   };
-  await writeAll(readMaskedFile(await reader.mask(call.request.path), call.request.offset, read), call);
+  await writeAll(reader.readFile(call.request, read), call);
 }
 
 /** Has that node let the caller read the files from its transfer process. */

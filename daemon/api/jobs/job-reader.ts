@@ -1,6 +1,8 @@
 import { status } from "@grpc/grpc-js";
+import type { FilePiece } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
 import type { GetMaskedValuesReply } from "../../../proto/gen/gpumesh/v1/GetMaskedValuesReply.ts";
 import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
+import type { ReadJobFileRequest__Output } from "../../../proto/gen/gpumesh/v1/ReadJobFileRequest.ts";
 import { jobId } from "../../../model/ids.ts";
 import type { JobRecord } from "../../../model/job/job.ts";
 import { parseJobSpec } from "../../../model/schemas.ts";
@@ -14,8 +16,9 @@ import type { Store } from "../../state-store/store.ts";
 import { freshStore, type ApiContext } from "../api-context.ts";
 import { askLeader } from "../middleware/ask-leader.ts";
 import type { Neighbours } from "./locate-files.ts";
+import { readMaskedFile, readUnlessSecret } from "./masked-output.ts";
 
-const LOG_PATH = /^logs\/|\.(?:log|out|err)$|(?:^|\/)std(?:out|err)[^/]*$/;
+const LOG_NAME = /\.(?:log|out|err)$|(?:^|\/)std(?:out|err)[^/]*$/;
 const NONE: MaskedValues = { credentials: [], others: [] };
 
 /** What a caller gets of a job's logs and files. Every call that serves them goes by it. */
@@ -33,13 +36,27 @@ export class JobReader {
     this.#isOwn = user.name === job.submittedBy;
   }
 
-  /** The mask for this file, or without a path for a log. Throws a CallError if the values cannot be had. */
-  async mask(path?: string): Promise<Mask> {
-    const { credentials, others } = this.#isOwn ? NONE : await this.#askValues();
-    return new Mask(path === undefined || LOG_PATH.test(path) ? [...credentials, ...others] : credentials);
+  /** The mask for logs. Throws a CallError if the values cannot be had. */
+  async mask(): Promise<Mask> {
+    const { credentials, others } = await this.#askValues();
+    return new Mask([...credentials, ...others]);
+  }
+
+  /** Masks a log. Stars would corrupt any other file, so that is refused if it holds a credential. */
+  async *readFile(
+    { path, checkpoint, offset }: Pick<ReadJobFileRequest__Output, "path" | "checkpoint" | "offset">,
+    read: (offset: number) => AsyncIterable<FilePiece, void>,
+  ): AsyncGenerator<FilePiece, void> {
+    if (LOG_NAME.test(path) || (checkpoint === "" && path.startsWith("logs/")))
+      return yield* readMaskedFile(await this.mask(), offset, read);
+    const { id, submittedBy } = this.job;
+    const why = `${path} holds a secret of job ${Number(id)}, so only ${submittedBy} gets that file`;
+    const mask = new Mask((await this.#askValues()).credentials);
+    yield* readUnlessSecret(mask, offset, read, new CallError(status.FAILED_PRECONDITION, why));
   }
 
   async #askValues(): Promise<MaskedValues> {
+    if (this.#isOwn) return NONE;
     const [neighbours, id] = [this.#neighbours, Number(this.job.id)];
     try {
       return await askLeader(neighbours, neighbours.leaderName(), "peer.getMaskedValues", { jobId: id });

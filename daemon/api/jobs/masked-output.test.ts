@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import type { HeldLogChunk } from "../../../proto/gen/gpumesh/v1/HeldLogChunk.ts";
 import type { ReadHeldLogRequest } from "../../../proto/gen/gpumesh/v1/ReadHeldLogRequest.ts";
 import { Mask } from "../../../runtime/mask.ts";
-import { readMaskedFile, readMaskedLog } from "./masked-output.ts";
+import { readMaskedFile, readMaskedLog, readUnlessSecret } from "./masked-output.ts";
 
 const SEED = { seed: 1, numRuns: 200 };
 
@@ -54,6 +54,24 @@ it("a log or a file is masked alike, however it is cut and wherever the read beg
       if (offset < 0) return;
       const pieces = readMaskedFile(mask, offset, (from) => read({ offset: from }));
       expect(join(await Array.fromAsync(pieces))).toBe(expected);
+    }),
+    SEED,
+  ));
+
+it("a result comes unchanged, or ends with a refusal before any byte of a value", () =>
+  fc.assert(
+    fc.asyncProperty(outputs, fc.nat(40), async ({ values, text: line, pieceBytes }, offset) => {
+      const [text, refusal] = [line.trimEnd(), new Error("refused")];
+      const masked = maskByHand(text, values).slice(offset);
+      const read = (from: number) => holder(text, pieceBytes)({ offset: from });
+      let seen = "";
+      const reading = async (): Promise<void> => {
+        for await (const { data } of readUnlessSecret(new Mask(values), offset, read, refusal))
+          seen += String(data);
+      };
+      const error = await reading().catch((thrown: unknown) => thrown);
+      expect(error).toBe(masked.includes("*") ? refusal : undefined);
+      expect(seen).toBe(error === undefined ? masked : masked.slice(0, seen.length));
     }),
     SEED,
   ));

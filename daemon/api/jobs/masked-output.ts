@@ -49,6 +49,28 @@ export async function* readMaskedFile(
   if (data.length > 0) yield { size, data };
 }
 
+/** Gives the file's own bytes, and throws `refusal` before any byte of a value. */
+export async function* readUnlessSecret(
+  mask: Mask,
+  start: number,
+  read: (offset: number) => AsyncIterable<FilePiece, void>,
+  refusal: Error,
+): AsyncGenerator<FilePiece, void> {
+  if (mask.isEmpty) return yield* read(start);
+  const from = Math.max(0, start - mask.reachBytes);
+  let [held, earlyBytes, size] = [Buffer.alloc(0), start - from, 0];
+  for await (const piece of read(from)) {
+    size = Number(piece.size);
+    const bytes = Buffer.concat([held, toBytes(piece)]);
+    if (!mask.bytes(bytes).subarray(earlyBytes).equals(bytes.subarray(earlyBytes))) throw refusal;
+    const clearBytes = bytes.length - mask.countBegun(bytes);
+    if (clearBytes > earlyBytes) yield { size, data: bytes.subarray(earlyBytes, clearBytes) };
+    held = bytes.subarray(clearBytes);
+    earlyBytes = Math.max(0, earlyBytes - clearBytes);
+  }
+  if (held.length > earlyBytes) yield { size, data: held.subarray(earlyBytes) };
+}
+
 /** Only the holder knows the offset of a time, or of a distance from the end. */
 async function findStart(
   request: ReadHeldLogRequest,

@@ -107,7 +107,7 @@ it("a secret stays masked after an update took it from the job", async () => {
 
 it("a batch script's output is masked among its results and in its checkpoint", async () => {
   const script = String.raw`#!/bin/sh\necho $WANDB_API_KEY $PROJECT\n`;
-  const sbatch = "gpumesh slurm sbatch --parsable --upload --output said.txt job.sh";
+  const sbatch = "gpumesh slurm sbatch --parsable --upload --output said.out job.sh";
   const job = await type(
     "ann",
     "batch",
@@ -115,11 +115,22 @@ it("a batch script's output is masked among its results and in its checkpoint", 
   );
   await mesh.succeeded(Number(job));
   for (const how of ["", "--checkpoint"]) {
-    const line = `gpumesh job files get ${job} ${how}; find . -name said.txt -exec cat {} +`;
+    const line = `gpumesh job files get ${job} ${how}; find . -name said.out -exec cat {} +`;
     expect((await type("bob", `batch${how}`, line)).split("\n").at(-1)).toBe(`${STARS} some-project`);
   }
-  const follower = `gpumesh run -d --gpus 0 --inputs-from ${job} -- cat said.txt`;
+  const follower = `gpumesh run -d --gpus 0 --inputs-from ${job} -- cat said.out`;
   await expect(type("bob", "follower", follower)).rejects.toThrow("secrets of ann");
+});
+
+it("a result that holds a credential is refused to others, and no result is changed", async () => {
+  const command = "printenv KEY_TOKEN >args.json; printf made-up >begun.txt";
+  const job = await submit({ secrets: { KEY_TOKEN: VALUE }, command });
+  await mesh.succeeded(job);
+  await expect(type("bob", "results", `gpumesh job files get ${job} --to .`)).rejects.toThrow(
+    `args.json holds a secret of job ${job}, so only ann gets that file`,
+  );
+  expect(await type("bob", "results", "cat begun.txt; ! ls args.json")).toBe("made-up");
+  expect(await type("ann", ".", `gpumesh job files cat ${job} args.json`)).toBe(VALUE);
 });
 
 describe("an uploaded file that the job has not changed", () => {
