@@ -2,13 +2,14 @@ import { randomUUID } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { request } from "node:https";
 import { join } from "node:path";
-import { text } from "node:stream/consumers";
+import { buffer } from "node:stream/consumers";
 import type { ClientDuplexStream } from "@grpc/grpc-js";
 import { readContext } from "../../../cli/client/context.ts";
 import { openDaemonChannel } from "../../../cli/client/daemon-channel.ts";
 import { batchAiRoutes } from "../../../daemon/http/batch-ai/answer-batch-ai.ts";
 import { declarationOf, isCallName, methodName, type CallName } from "../../../proto/api-calls.ts";
 import wire from "../../../proto/gen/wire.json" with { type: "json" };
+import { messageOf } from "../../../proto/load.ts";
 import type { TestMesh } from "../../harness/test-mesh.ts";
 
 /** From the service's own list, so that a new call is asked too. */
@@ -18,6 +19,8 @@ export const ALL_CALLS = Object.keys(wire.services.Api.methods).filter(isCallNam
 export interface Caller {
   /** The replies as lines of JSON with bytes as text, and the error if there is one. A watch or a grant ends the call. */
   call(name: CallName, message: object): Promise<string>;
+  /** The same with the token alone, as the Python client and the dashboard call. It makes no watch. */
+  callOverHttps(name: CallName, message: object): Promise<string>;
   https(method: string, path: string, body?: object): Promise<string>;
   close(): void;
 }
@@ -37,6 +40,12 @@ export async function openCaller(
     ca: readFileSync(join(mesh.contextDir, "ca.pem")),
     headers: { authorization: `Bearer ${token}` },
   };
+  const fetchBody = (method: string, path: string, body?: object): Promise<Buffer> =>
+    new Promise((resolve, reject) => {
+      request(new URL(path, url), { method, ...options }, (response) => resolve(buffer(response)))
+        .on("error", reject)
+        .end(JSON.stringify(body));
+    });
   return {
     call: (name, fields) =>
       new Promise((resolve) => {
@@ -56,14 +65,21 @@ export async function openCaller(
           stream.cancel();
         });
       }),
-    https: (method, path, body) =>
-      new Promise((resolve, reject) => {
-        request(new URL(path, url), { method, ...options }, (response) => resolve(text(response)))
-          .on("error", reject)
-          .end(JSON.stringify(body));
-      }),
+    callOverHttps: async (name, fields) => {
+      if (declarationOf(name).route === "watch") return "";
+      const known = listFields(name);
+      const message = Object.entries({ requestId: randomUUID(), ...fields }).filter(
+        ([field]) => field in known,
+      );
+      return showBody(await fetchBody("POST", `/gpumesh.v1.Api/${name}`, Object.fromEntries(message)));
+    },
+    https: async (method, path, body) => (await fetchBody(method, path, body)).toString(),
     close: () => channel.close(),
   };
+}
+
+export function takesAny(name: CallName, fields: object): boolean {
+  return Object.keys(fields).some((field) => field in listFields(name));
 }
 
 /** The metrics, and the answers of all routes of Batch AI's API that read. */
@@ -80,8 +96,22 @@ export async function readOverHttps(
   return answers;
 }
 
+function listFields(name: CallName): object {
+  return messageOf(wire.services.Api.methods[name].requestType).fields;
+}
+
 function showReply(reply: object): string {
   return JSON.stringify(reply, (_, value: { readonly type?: string; readonly data: number[] } | null) =>
     value?.type === "Buffer" ? Buffer.from(value.data).toString() : value,
   );
+}
+
+/** A stream has a byte of flags and four of length before each message. */
+function showBody(body: Buffer): string {
+  if (body.length === 0 || body.toString("latin1", 0, 1) === "{") return body.toString();
+  const end = 5 + body.readUInt32BE(1);
+  const message: unknown = JSON.parse(body.toString("utf8", 5, end), (field, value: string) =>
+    field === "data" ? atob(value) : value,
+  );
+  return `${JSON.stringify(message)}\n${showBody(body.subarray(end))}`;
 }

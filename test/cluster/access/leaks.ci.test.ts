@@ -12,13 +12,15 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { connectMesh } from "../../../cli/client/client.ts";
 import { freePort } from "../../../daemon/agent/testing/agent.fixture.ts";
 import { declarationOf, type CallName } from "../../../proto/api-calls.ts";
+import { HANG_MS } from "../../../runtime/testing/hang.ts";
 import { makeInstalledLike } from "../../harness/installed-like.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
-import { ALL_CALLS, openCaller, readOverHttps, type Caller } from "./caller.ts";
+import { ALL_CALLS, openCaller, readOverHttps, takesAny, type Caller } from "./caller.ts";
 import { contextOf } from "./job-access-suite.ts";
 import { PLANTER, Shell, WAYS_INTO_JOBS } from "./planted-secrets.ts";
 
 const READS = ALL_CALLS.filter((name) => declarationOf(name).role === "reader" || /^(List|Get)/.test(name));
+const HTTPS = "over HTTPS";
 const UPLOADED = "an uploaded .env";
 const SERVED = "a job's port";
 /** Stored secrets that no contributor's job may get, by name. */
@@ -26,6 +28,8 @@ const NOT_FOR_OTHERS = { cloud: "a provider's secret", theirs: "another workspac
 
 let mesh: TestMesh;
 let port: number;
+/** Lists the files that others then ask for by name. */
+let planter: Caller;
 /** The value that each way has planted. */
 const planted = new Map<string, string>();
 const refusals: string[] = [];
@@ -44,11 +48,13 @@ beforeAll(async () => {
     const { token } = await mesh.client.setPerson(user, { role, login: true });
     await new Shell(mesh, user).type(`gpumesh login ${token}`);
   }
+  planter = await openAs(PLANTER);
   await plantOutsideJobs();
   await plantInJobs();
-});
+}, 15 * HANG_MS);
 afterAll(() => {
   webhook.close();
+  planter?.close();
   return mesh?.stop();
 });
 
@@ -122,13 +128,15 @@ async function openAs(user: string): Promise<Caller> {
   return openCaller(mesh, context, token);
 }
 
-/** Makes each call for each job, and follows the answers to each log, file and link. */
+/** Makes each call for each job, on both ports, and follows the answers to each log, file and link. */
 async function askAll(caller: Caller, calls: readonly CallName[]): Promise<readonly string[]> {
   const answers: string[] = [];
-  const ask = async (name: CallName, request: object): Promise<string> => {
-    const answer = await caller.call(name, request);
-    answers.push(`${name} ${JSON.stringify(request)}: ${answer}`);
-    return answer;
+  const ask = async (name: CallName, request: object): Promise<void> => {
+    const [answer, overHttps] = await Promise.all([
+      caller.call(name, request),
+      caller.callOverHttps(name, request),
+    ]);
+    answers.push(`${name} ${JSON.stringify(request)}: ${answer}`, `${HTTPS} ${name}: ${overHttps}`);
   };
   for (const name of calls) await ask(name, { name: "none", pool: "default" });
   const newest = Math.max(...(await mesh.client.jobs()).jobs.map(({ id }) => id));
@@ -141,11 +149,11 @@ async function askAll(caller: Caller, calls: readonly CallName[]): Promise<reado
       ranked: 9,
       open: { jobId: id, port },
     };
-    for (const name of calls.filter((one) => declarationOf(one).scope !== "mesh")) await ask(name, fields);
+    for (const name of calls.filter((one) => takesAny(one, fields))) await ask(name, fields);
     for (const command of ["task-0", "preparation-0"])
       for (const stream of ["STDOUT", "STDERR"]) await ask("ReadLog", { jobId: id, command, stream });
     for (const checkpoint of [false, true])
-      for (const file of listFiles(await ask("ListJobFiles", { jobId: id, checkpoint })))
+      for (const file of listFiles(await planter.call("ListJobFiles", { jobId: id, checkpoint })))
         await ask("ReadJobFile", { jobId: id, ...file });
 
     const { name } = await mesh.client.job(id).catch(() => ({ name: "" }));
@@ -190,13 +198,12 @@ function searchFiles(folder: string): readonly string[] {
 }
 
 it("the job's own user gets each value, so the search can find them", async () => {
-  const caller = await openAs(PLANTER);
-  const found = findPlanted(await askAll(caller, [...READS, "Tunnel"]));
-  caller.close();
+  const answers = await askAll(planter, [...READS, "Tunnel"]);
+  const listWays = (texts: readonly string[]) => Object.keys(findPlanted(texts)).toSorted();
+  const ways = [...Object.keys(WAYS_INTO_JOBS), UPLOADED];
   expect(refusals).toEqual([]);
-  expect(Object.keys(found).toSorted()).toEqual(
-    [...Object.keys(WAYS_INTO_JOBS), UPLOADED, SERVED].toSorted(),
-  );
+  expect(listWays(answers)).toEqual([...ways, SERVED].toSorted());
+  expect(listWays(answers.filter((answer) => answer.startsWith(HTTPS)))).toEqual(ways.toSorted());
 });
 
 describe("no value is in", () => {
