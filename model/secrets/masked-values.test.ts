@@ -30,10 +30,10 @@ it("the variables that were given to a batch script are masked as in any job", (
   expect(list(script)).toEqual({ ...list(HIDDEN), others: [HIDDEN.DB] });
 });
 
-it("a number is masked only under a credential's name", () => {
-  expect(list({ LR: "0.000125", EPS: "-1.25e-08", SEED: "20270105", DB_PASSWORD: "12345678" })).toEqual({
+it("a decimal fraction is not masked, but a whole number is", () => {
+  expect(list({ LR: "0.000125", EPS: "-1.25e-08", PIN: "20270105", DB_PASSWORD: "12345678" })).toEqual({
     credentials: ["12345678", "stored", "plain key"],
-    others: [],
+    others: ["20270105"],
   });
 });
 

@@ -18,7 +18,8 @@ export const MASKED_PREFIX = "MASKED_";
 /** A batch script's secret that names those which its submitter gave on purpose, with spaces between them. */
 export const GIVEN_TO_SCRIPT = "SBATCH_SCRIPT_GIVEN";
 
-const NUMBER = /^[-+]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d{1,3})?$/i;
+/** Such as a learning rate, whose digits a log has in other numbers too. A whole number may be a PIN. */
+const DECIMAL = /^[-+]?\d*\.\d+(?:e[-+]?\d{1,3})?$/i;
 const REFERENCE = new RegExp(String.raw`\$\{(?!${DOLLAR.name}\})\w+\}|\$[A-Za-z_]\w*`);
 const PASSWORD_IN_URL = /:\/\/[^\s/:@]*:([^\s/@]+)@/g;
 
@@ -46,7 +47,7 @@ export function listMaskedValues(spec: Spec, valuesOf: (secret: Secret) => reado
         .flatMap(valuesOf)
         .flatMap((value) => Array.from(value.matchAll(PASSWORD_IN_URL), ([, password = ""]) => password)),
     ],
-    others: chosen.flatMap(textsOf).filter((text) => !NUMBER.test(text)),
+    others: chosen.flatMap(textsOf).filter((text) => !DECIMAL.test(text)),
   };
 }
 
