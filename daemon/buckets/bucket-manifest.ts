@@ -14,6 +14,7 @@ const common = {
   node: count.exactOptional(),
   storedBy: count.exactOptional(),
   shipped: z.literal(true).exactOptional(),
+  restamped: z.literal(true).exactOptional(),
 };
 const stamps = { mode: count.max(0o777), mtimeMs: z.number() };
 

@@ -64,12 +64,6 @@ export function mayHaveMaskedValues(spec: Spec): boolean {
   return secretsIn(spec).length > 0 || spec.environment.some(isCredential);
 }
 
-/** A batch script writes its output among its results and into its checkpoint, from where other jobs get it unmasked. */
-export function mayPrintCredentialsIntoFiles(spec: Spec): boolean {
-  const variables = [...(spec.secrets ?? []), ...spec.environment];
-  return isBatchScript(spec) && variables.some((one) => isCredential(one) || one.name === GIVEN_TO_SCRIPT);
-}
-
 function isBatchScript({ secrets = [] }: Pick<JobSpec, "secrets">): boolean {
   return secrets.some(({ name }) => name === "SBATCH_SCRIPT_0");
 }

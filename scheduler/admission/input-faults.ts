@@ -4,7 +4,7 @@ import { countIndexes } from "../../model/index-set.ts";
 import type { ArrayShape, JobSpec } from "../../model/job/job.ts";
 import type { Sweep } from "../../model/job/sweep.ts";
 import { bestTrial } from "../../model/job/trial-ranking.ts";
-import { mayPrintCredentialsIntoFiles } from "../../model/secrets/masked-values.ts";
+import { mayHaveMaskedValues } from "../../model/secrets/masked-values.ts";
 import { findSubmitter } from "../../state/change-target.ts";
 import type { StateView } from "../../state/state-view.ts";
 import { isOver } from "../../state/sweep-outcome.ts";
@@ -18,7 +18,8 @@ export interface Source {
 }
 
 /** A job by its number, with the spec of its `findSample`, or a job of the same submit. */
-export type Input = { readonly id: JobId; readonly sample: JobSpec | undefined } | Source;
+export type Input =
+  { readonly id: JobId; readonly sample: JobSpec | undefined; readonly mayGoUnscreened?: boolean } | Source;
 
 /** The job whose spec shows where the files of this job or sweep are. Of an ended job, that spec is only on the disk. */
 export function findSample(view: StateView, id: JobId) {
@@ -32,7 +33,8 @@ export function inputFaults(view: StateView, inputs: readonly Input[], user: str
   return inputs.flatMap((input, nth) => {
     const fault =
       "id" in input
-        ? (sourceFault(view, input.id, input.sample) ?? secretFault(view, input.id, input.sample, user))
+        ? (sourceFault(view, input.id, input.sample) ??
+          (input.mayGoUnscreened ? secretFault(view, input.id, input.sample, user) : null))
         : filesFault(input.spec.name, input);
     return fault === null ? [] : { path: `inputsFrom[${nth}]`, ...fault };
   });
@@ -60,9 +62,9 @@ function secretFault(
   user: string,
 ): Omit<Fault, "path"> | null {
   const [spec, owner] = [sample ?? view.array(id)?.spec, findSubmitter(view, id)];
-  if (owner === user || spec === undefined || !mayPrintCredentialsIntoFiles(spec)) return null;
+  if (owner === user || spec === undefined || !mayHaveMaskedValues(spec)) return null;
   return {
-    found: `job ${id}, a batch script whose output may hold secrets of ${owner}`,
+    found: `job ${id}, whose files may hold secrets of ${owner}, and not all nodes are upgraded to look for them`,
     allowed: `a job of your own; or fetch its files, and upload those that you need: gpumesh job files get ${id}`,
   };
 }

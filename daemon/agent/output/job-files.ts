@@ -18,7 +18,7 @@ import { hasCodeFolder } from "../../../model/job/code-folder.ts";
 import { isFolderOfFirstNode, SHARED_FOLDER_NAME } from "../../../launch/shared-folder.ts";
 import type { FilePiece } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
 import type { JobFiles } from "../../../proto/gen/gpumesh/v1/JobFiles.ts";
-import { describeDenial, type WrittenFolder } from "../../artifacts/results/made-results.ts";
+import { describeDenial, describeUpload, type WrittenFolder } from "../../artifacts/results/made-results.ts";
 import { files } from "../../guarded-fs/files.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import { runScript } from "../part/hooks/run-script.ts";
@@ -153,9 +153,7 @@ export async function* readJobFile(
     const { size, ctimeMs } = await file.facts();
     const mark = writtenOnly ? folder.newerThan : undefined;
     if (mark !== undefined && ctimeMs <= ((await files.look(mark))?.mtimeMs ?? Infinity))
-      throw new Error(
-        `job ${entry.job} has not written ${path}: only its user and operators get uploaded files`,
-      );
+      throw new Error(describeUpload(entry.job, path));
     for (let offset = start; ;) {
       const data = await file.read(offset, PIECE_BYTES);
       if (data.length === 0) return;

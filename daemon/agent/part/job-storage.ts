@@ -25,6 +25,8 @@ export interface WantedCode extends Wanted {
 export interface WantedInput
   extends Pick<WantedCode, "folder" | "user" | "onBytes">, Pick<WantedCopy, "part"> {
   readonly input: JobResults;
+  /** The job that takes it. */
+  readonly reader: number;
   /** Called if tasks of an array wrote different files to one path. */
   readonly warn: (text: string) => Promise<void>;
 }

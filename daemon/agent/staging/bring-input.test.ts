@@ -2,9 +2,12 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { status } from "@grpc/grpc-js";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { jobId, nodeId } from "../../../model/ids.ts";
+import type { MaskedValues } from "../../../model/secrets/masked-values.ts";
 import { Interrupted } from "../../../transfer/faults.ts";
+import { CallError } from "../../mesh/call-error.ts";
 import { PeerServers } from "../../mesh/peer-server.fixture.ts";
 import type { Transfers } from "../../artifacts/streams/transfers.ts";
 import type { JobStorage, WantedInput } from "../part/job-storage.ts";
@@ -40,6 +43,8 @@ const copy: Transfers["copy"] = async (from, _, { folder }, { onBytes }) => {
 
 const withSpace = vi.fn<JobStorage["withSpace"]>((_, write) => write());
 
+const askMaskedValues = vi.fn<() => Promise<MaskedValues | null>>(async () => null);
+
 const warn = vi.fn<WantedInput["warn"]>(async () => undefined);
 
 function bring(...nodes: readonly string[]) {
@@ -56,13 +61,20 @@ function bringTasks(...tasks: readonly (readonly string[])[]) {
   const wanted = {
     part: "2.1",
     input: { job, parts },
+    reader: 2,
     folder: join(root, "code"),
     user: undefined,
     onBytes: () => undefined,
     warn,
   };
   return bringInput(
-    { directory: mesh.directory, transfers: { copy, measure: async () => 7 }, withSpace, drafts: root },
+    {
+      directory: mesh.directory,
+      transfers: { copy, measure: async () => 7 },
+      withSpace,
+      drafts: root,
+      askMaskedValues,
+    },
     wanted,
     new AbortController().signal,
   );
@@ -109,6 +121,33 @@ it.each([
   await Promise.all([serve("n1"), serve("n2")]);
   expect(await bringTasks(...tasks)).toEqual({ kind: "prepared" });
   expect(sh("echo $(ls -A code; cat code/rewritten)")).toBe("empty1 empty2 rewritten untouched new\n");
+});
+
+const HIDDEN = { credentials: ["made-up-token"], others: ["some-model"] };
+
+it("masks the logs of another user's job, and alters no other file", async () => {
+  sh(
+    "echo made-up-token some-model . >n1/train.log; echo some-model >n1/args; chmod 440 n1/*; touch -d @5 n1/*",
+  );
+  await serve("n1");
+  askMaskedValues.mockResolvedValueOnce(HIDDEN);
+  expect(await bring("n1")).toEqual({ kind: "prepared" });
+  expect(sh("cd code; cat args train.log; stat -c '%a %Y' train.log")).toBe(
+    "some-model\n************* ********** .\n440 5\n",
+  );
+});
+
+it("leaves nothing of another user's job if a file holds a credential, also across two reads", async () => {
+  sh("touch n1/model; head -c 1048570 /dev/zero >n2/args; echo made-up-token >>n2/args");
+  await Promise.all([serve("n1"), serve("n2")]);
+  askMaskedValues.mockResolvedValueOnce(HIDDEN);
+  expect(await bring("n1", "n2")).toHaveProperty("reason", expect.stringMatching(/^args of job 1 holds a/));
+  expect(sh("echo $(ls . code)")).toBe(".: code n1 n2 code:\n");
+});
+
+it("waits for the leader, which knows the secrets", async () => {
+  askMaskedValues.mockRejectedValueOnce(new CallError(status.UNAVAILABLE, "no leader"));
+  expect(await bring("n1")).toMatchObject({ outage: "code", reason: expect.stringContaining("no leader") });
 });
 
 it("writes through no link of the working directory", async () => {

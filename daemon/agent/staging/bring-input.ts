@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { status } from "@grpc/grpc-js";
 import { errorMessage } from "../../../runtime/errors.ts";
 import type { ResultPart } from "../../../model/job/results.ts";
+import type { MaskedValues } from "../../../model/secrets/masked-values.ts";
 import { Interrupted } from "../../../transfer/faults.ts";
 import { LIST_TREE, TREE_CHANGES_NAME } from "../../artifacts/results/find-files.ts";
 import type { JobStorage, WantedInput } from "../part/job-storage.ts";
@@ -16,12 +17,15 @@ import { resultSources } from "../../mesh/members/preferred.ts";
 import { removeFolder } from "../../artifacts/remove-folder.ts";
 import { keptFreeBytes, neighboursBytes } from "../../artifacts/trees/block-store.ts";
 import { isDiskFull, type Transfers } from "../../artifacts/streams/transfers.ts";
+import { screenInput } from "./screen-input.ts";
 
 interface Mesh extends Pick<JobStorage, "withSpace"> {
   readonly directory: Directory;
   readonly transfers: Pick<Transfers, "copy" | "measure">;
   /** A folder that all users can pass through, and whose old entries are removed. */
   readonly drafts: string;
+  /** What the user of the job `reader` must not see; null if both jobs are of one user. Throws a CallError. */
+  readonly askMaskedValues: (job: number, reader: number) => Promise<MaskedValues | null>;
 }
 
 // $1 is the staging folder: one node's files arrive in `part`, and are merged into `task`, and each task's into `all`.
@@ -70,14 +74,20 @@ export async function bringInput(mesh: Mesh, wanted: WantedInput, signal: AbortS
     await run(BEGIN);
     const tasks = Map.groupBy(parts, (part) => part.job);
     let conflict: string | null = null;
-    for (const taskParts of tasks.values()) {
+    for (const [task, taskParts] of tasks) {
+      const hidden = await mesh.askMaskedValues(task, wanted.reader).catch(callErrorOf);
+      if (hidden instanceof CallError) return refuseUnscreened(task, hidden);
       for (const part of taskParts) {
         const draft = join(mesh.drafts, `${hash("sha256", `${folder} ${job} ${part.node}`)}.input`);
         try {
           const fetched = await fromAnyHolder(mesh, part, (source) =>
-            download(mesh, source, part, { ...wanted, folder: draft }, signal),
+            download(mesh, source, part, { ...wanted, folder: draft, writtenOnly: hidden !== null }, signal),
           );
           if (fetched.kind === "refused") return fetched;
+          const leaking = hidden && (await screenInput(join(draft, "code"), hidden, signal));
+          if (leaking !== null) return refuseCredential(task, leaking);
+          const as = runAs(user);
+          if (as.kind === "user") await chown(draft, as.user.uid, as.user.gid);
           await run(TAKE_PART, draft);
         } finally {
           await removeFolder(draft);
@@ -143,12 +153,12 @@ function blameSource(error: unknown): CallError {
   throw error;
 }
 
-/** Copies one node's working directory to `FOLDER/code`, and then hands the folder to the user. */
+/** Copies one node's working directory to `FOLDER/code`. Only the daemon can enter the folder. */
 async function download(
   { transfers, drafts, withSpace }: Mesh,
   source: string,
   { job: jobId, attempt, node }: ResultPart,
-  { part, folder, user: name, onBytes }: WantedInput,
+  { part, folder, user: name, onBytes, writtenOnly }: WantedInput & { readonly writtenOnly: boolean },
   signal: AbortSignal,
 ): Promise<Readiness> {
   const as = runAs(name);
@@ -156,7 +166,7 @@ async function download(
   await mkdir(drafts, { recursive: true, mode: 0o711 });
   // An earlier daemon has handed it over already.
   if (user !== null && (await stat(folder).catch(() => null))?.uid === user.uid) await removeFolder(folder);
-  const results = { jobId, attempt, node, names: ["code"] };
+  const results = { jobId, attempt, node, names: ["code"], writtenOnly };
   const copy = async (freeBytesMin: number): Promise<Readiness> => {
     await transfers.copy(
       source,
@@ -164,7 +174,6 @@ async function download(
       { names: results.names, folder, user, freeBytesMin },
       { signal, onBytes },
     );
-    if (user !== null) await chown(folder, user.uid, user.gid);
     return READY;
   };
   const disk = await statfs(drafts);
@@ -182,6 +191,20 @@ async function download(
 function describeConflict(job: number, conflict: string): string {
   const advice = `Give each task's files their own names (in a map: with {run}), or fetch one task's version: gpumesh job files get ${job}_INDEX`;
   return `the inputs from job ${job} have only the newest version of each file, but ${conflict}. ${advice}`;
+}
+
+function refuseCredential(job: number, path: string): Readiness {
+  return readyUnless(
+    `${path} of job ${job} holds a credential, so other users cannot take that job's files as inputs; fetch those that you need, and upload them: gpumesh job files get ${job} PATH`,
+  );
+}
+
+/** The job waits for a leader. */
+function refuseUnscreened(job: number, { code, details }: CallError): Readiness {
+  const reason = `the inputs from job ${job} cannot be checked for secrets: ${details}`;
+  return code === status.FAILED_PRECONDITION
+    ? readyUnless(reason)
+    : { kind: "refused", outage: "code", reason };
 }
 
 function gone(job: number, why: string): Readiness {

@@ -1,3 +1,4 @@
+import { isFrozen } from "../../../migration/frozen.ts";
 import { status } from "@grpc/grpc-js";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { Admission, type Verdict } from "../../../scheduler/admission/admission.ts";
@@ -61,5 +62,6 @@ export async function loadInputs(
 async function loadInput(store: Store, id: JobId): Promise<Input> {
   const sample = findSample(store.view(), id);
   const whole = sample && (await store.wholeJob(sample));
-  return { id, sample: whole?.spec };
+  const { mesh } = store.view();
+  return { id, sample: whole?.spec, mayGoUnscreened: mesh !== null && isFrozen(mesh) };
 }

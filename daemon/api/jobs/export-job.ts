@@ -44,7 +44,7 @@ async function admitTarget(context: ApiContext, request: ExportJobRequest__Outpu
   const { requestId, spec, submittedBy } = await loadSample(storeOf(context), request.jobId);
   const hidden =
     (submittedBy !== by.name && mayHaveMaskedValues(spec) && "secrets") ||
-    (!mayGetUploads(by, submittedBy) && spec.code && spec.checkpoint && "uploaded files");
+    (!mayGetUploads(by, submittedBy) && spec.code && "uploaded files");
   if (hidden)
     throw new CallError(
       status.PERMISSION_DENIED,

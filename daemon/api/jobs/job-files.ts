@@ -33,7 +33,7 @@ export async function listJobFiles(
   if (call.request.checkpoint && !job.array)
     return writeAll(listCheckpoint(neighbours, { ...call.request, writtenOnly }, signal), call);
   const { number, nodes } = attemptOf(job, call.request);
-  const request = { jobId: call.request.jobId, attempt: number };
+  const request = { jobId: call.request.jobId, attempt: number, writtenOnly };
   const spec = parseJobSpec(job.specJson ?? "");
   const startedEmpty = spec.kind === "value" && startsEmpty(spec.value);
   const list = async (node: string): Promise<void> => {

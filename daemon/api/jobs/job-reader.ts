@@ -6,6 +6,7 @@ import type { ReadJobFileRequest__Output } from "../../../proto/gen/gpumesh/v1/R
 import { jobId } from "../../../model/ids.ts";
 import type { JobRecord } from "../../../model/job/job.ts";
 import { parseJobSpec } from "../../../model/schemas.ts";
+import { LOG_NAME } from "../../../model/secrets/log-name.ts";
 import { mayHaveMaskedValues, type MaskedValues } from "../../../model/secrets/masked-values.ts";
 import type { Principal } from "../../../model/users/principal.ts";
 import { mayDo } from "../../../model/users/user.ts";
@@ -18,7 +19,6 @@ import { askLeader } from "../middleware/ask-leader.ts";
 import type { Neighbours } from "./locate-files.ts";
 import { readMaskedFile, readUnlessSecret } from "./masked-output.ts";
 
-const LOG_NAME = /\.(?:log|out|err)$|(?:^|\/)std(?:out|err)[^/]*$/;
 const NONE: MaskedValues = { credentials: [], others: [] };
 
 /** What a caller gets of a job's logs and files. Every call that serves them goes by it. */

@@ -24,6 +24,7 @@ import { describeExpiredUpload, retainedUntil } from "../../../state/artifacts/r
 import { ownerOfJob, seal, unsealInMesh } from "../../security/sealing.ts";
 import type { Store } from "../../state-store/store.ts";
 import { authorityKeyOf, checkRequestId, freshStore, type ApiContext } from "../api-context.ts";
+import { checkMayResume } from "./resume-from.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { Admitter, loadInputs } from "./admit.ts";
 import { findAny } from "./job-calls.ts";
@@ -151,6 +152,7 @@ async function rerun(
   const isChanged = change !== undefined || hasNewArgs;
   const why = whyPrivate(store, earlier, user) ?? (isChanged ? whyUnchangeable(store, earlier, user) : null);
   if (why !== null) throw refusal(jobId, why, status.PERMISSION_DENIED);
+  if (resume) await checkMayResume(store, earlier, user);
   const expired = describeExpiredUpload(store.view(), earlier, context.now());
   if (expired !== null) throw refusal(jobId, `is past its retention period: ${expired}`);
   const same = locatedSpec(

@@ -2,13 +2,15 @@ import { status } from "@grpc/grpc-js";
 import { warnOfMissingKey, warnOfVariable } from "../../../model/job/bucket-advice.ts";
 import { bucketUrl } from "../../../model/job/export.ts";
 import type { JobRecord, JobSpec } from "../../../model/job/job.ts";
-import { mayPrintCredentialsIntoFiles } from "../../../model/secrets/masked-values.ts";
+import { mayHaveMaskedValues } from "../../../model/secrets/masked-values.ts";
 import type { Principal } from "../../../model/users/principal.ts";
 import { listExporters } from "../../../state/files/exports.ts";
 import { orderBucketTask } from "../../orders/bucket-order.ts";
 import { CallError } from "../../mesh/call-error.ts";
+import type { Store } from "../../state-store/store.ts";
 import { freshStore, type ApiContext } from "../api-context.ts";
 import { Admitter, type Outcome } from "./admit.ts";
+import { loadMaskedValues } from "./job-reader.ts";
 import { joinWarnings } from "./warnings.ts";
 import { findSharedDirectory } from "../../../model/job/shared-directory.ts";
 
@@ -34,11 +36,7 @@ export async function resolveResumeFrom(
       "resumeFrom: an array cannot resume from another job; submit a single job",
     );
   const whole = await store.wholeJob(found);
-  if (whole && whole.submittedBy !== user.name && mayPrintCredentialsIntoFiles(whole.spec))
-    throw new CallError(
-      status.PERMISSION_DENIED,
-      `resumeFrom: job ${whole.id} is a batch script whose output may hold secrets of ${whole.submittedBy}; fetch its checkpoint, and upload that: gpumesh job files get ${whole.id} --checkpoint`,
-    );
+  if (whole) await checkMayResume(store, whole, user);
   const why = whole && whyOutOfReach(whole, spec);
   if (why !== null) throw new CallError(status.FAILED_PRECONDITION, `resumeFrom: ${why}`);
   const warning = whole && warnOfOtherDirectory(whole, spec);
@@ -46,6 +44,21 @@ export async function resolveResumeFrom(
     resumes: { ...resumes, first: whole?.spec.resumes?.first ?? found.id },
     ...(warning && { warning }),
   };
+}
+
+/** A restore masks nothing. The checkpoint may also hold the secrets of a job that the source has resumed. */
+export async function checkMayResume(
+  store: Store,
+  { id, spec, submittedBy }: Pick<JobRecord, "id" | "spec" | "submittedBy">,
+  user: Principal,
+): Promise<void> {
+  if (submittedBy === user.name) return;
+  if (!mayHaveMaskedValues(spec) && Object.values(await loadMaskedValues(store, id)).flat().length === 0)
+    return;
+  throw new CallError(
+    status.PERMISSION_DENIED,
+    `the checkpoint of job ${id} may hold secrets of ${submittedBy}; ask ${submittedBy} to resume it, or fetch it, and upload that: gpumesh job files get ${id} --checkpoint`,
+  );
 }
 
 /** Null unless the source's checkpoint is on shared storage, and only the job's nodes can tell whether they have it. */

@@ -19,7 +19,7 @@ export const LOCKED_CONTENTS = "*";
 
 /** Prints each entry of the working directory after the letter of its type, sorted. */
 export const LIST_TREE = String.raw`find . -printf '%y%p\0' | sort -z`;
-/** Among a job's results: the entries that it has removed, as `LIST_TREE` prints them, and its empty folders after a `+`. */
+/** Among a job's results: the entries that it has removed, as `LIST_TREE` prints them, its empty folders after a `+`, and `LIST_TOUCHED_UPLOADS`. */
 export const TREE_CHANGES_NAME = ".gpumesh-tree";
 
 /** Users do not see that list, nor the mark of a reboot. */

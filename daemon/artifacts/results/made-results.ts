@@ -53,5 +53,9 @@ export function describeDenial(kind: "file" | "folder" | "file or folder"): stri
   return `Permission denied: the job's user cannot read this ${kind}`;
 }
 
+export function describeUpload(job: number, path: string): string {
+  return `job ${job} has not written ${path}: only its user and operators get uploaded files`;
+}
+
 /** No bytes have this digest. A copy has it in its manifest for a result that it was denied. */
 export const UNKNOWN_DIGEST = "0".repeat(64);

@@ -53,6 +53,10 @@ export function isEdited(
   return Math.abs(found.changedAtMs - mtimeMs) > ROUNDING_MS || found.size > size;
 }
 
+export function isSameVersion(one: FileVersion, other: FileVersion): boolean {
+  return one.size === other.size && Math.abs(one.changedAtMs - other.changedAtMs) <= ROUNDING_MS;
+}
+
 const cached = new Map<string, Manifest>();
 
 /** Empty if the file is absent or damaged: wrong digests would condemn good results. */

@@ -19,6 +19,7 @@ import {
   type WrittenFolder,
 } from "./made-results.ts";
 import { readManifest, type Manifest } from "./manifest-file.ts";
+import { findUploads, type UploadTest } from "./uploaded-files.ts";
 
 const { O_NOFOLLOW, O_NONBLOCK, O_RDONLY, O_WRONLY, S_IROTH, S_IWUSR } = fs.constants;
 const PAGE_FILES = 500;
@@ -30,6 +31,7 @@ const readInPool = promisify(fs.read);
 export class ResultFolders {
   readonly manifest: Manifest;
   readonly #results: Results;
+  readonly #isWithheld: UploadTest;
   /** Null for the daemon's user. */
   readonly #owner: number | null;
   /** Only the folders that are read are looked at, because another may be on a file system that hangs. */
@@ -39,6 +41,7 @@ export class ResultFolders {
     const as = runAs(results.user);
     if (as.kind === "refused") throw new Error(as.reason);
     this.#results = results;
+    this.#isWithheld = findUploads(results.writtenOnly ? results.folders : []);
     this.#owner = as.kind === "user" ? as.user.uid : null;
     this.manifest = readManifest(results.manifest);
   }
@@ -47,7 +50,8 @@ export class ResultFolders {
   async *list(folders = this.#results.folders): AsyncGenerator<FoundFile[], undefined> {
     const user = this.#results.isCopy ? undefined : this.#results.user;
     for (const folder of folders.filter(({ path }) => fs.statSync(path, { throwIfNoEntry: false })))
-      yield* findFiles(folder, user, { prefix: `${folder.name}/`, encoding: "latin1" });
+      for await (const files of findFiles(folder, user, { prefix: `${folder.name}/`, encoding: "latin1" }))
+        yield files.filter((file) => !this.#isWithheld(file.path, file));
   }
 
   /** The files of these folders that only the manifest has. Their size is 0, as if damage had cut off all bytes. */
@@ -104,6 +108,7 @@ export class ResultFolders {
       found.isFile() &&
       mayRead &&
       isWritten &&
+      !this.#isWithheld(path, { size: found.size, changedAtMs: found.mtimeMs }) &&
       fs.readlinkSync(`/proc/self/fd/${file}`, "latin1") === `${real}/${below}`
     )
       return new ResultFile(

@@ -22,11 +22,13 @@ export class TreeFiles {
     this.id = id;
     this.writtenOnly = writtenOnly;
     this.#tree = new StoredTree(store, id);
-    for (const entry of this.#tree.entries<Entry & { readonly isHidden?: true; readonly shipped?: true }>(id))
+    for (const entry of this.#tree.entries<
+      Entry & Partial<Record<"isHidden" | "shipped" | "restamped", true>>
+    >(id))
       if (
         entry.kind !== "folder" &&
         !entry.isHidden &&
-        !(writtenOnly && entry.shipped) &&
+        !(writtenOnly && (entry.shipped ?? entry.restamped)) &&
         !this.#byPath.has(entry.path)
       )
         this.#byPath.set(entry.path, entry);

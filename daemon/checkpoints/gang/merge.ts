@@ -13,6 +13,8 @@ export const RESTORED = 1;
 interface Origin {
   /** It came with the job's code or inputs, and has not changed since. */
   readonly shipped?: true;
+  /** It came so, and still has that size and modification time, but its ctime has changed, as by chmod. It is saved as any other. */
+  readonly restamped?: true;
   /** The same for all hard links to one file. Each has its own `blocks`, so a reader that ignores this makes copies. */
   readonly linkGroup?: string | undefined;
 }

@@ -1,3 +1,4 @@
+import { isSameVersion } from "../../artifacts/results/manifest-file.ts";
 import { SHARED_BYTES_MAX, type FileContent } from "../../../transfer/block-cutter.ts";
 import { beginsSection, byPath, type FileEntry } from "../../../transfer/manifest.ts";
 import { isKnownLog } from "../../../transfer/save-names.ts";
@@ -166,9 +167,15 @@ export class DirectorySnapshot {
       // So the next snapshot reads it again.
       signature: isMapped ? "" : signature(scanned),
       linkGroup: this.#linkGroup(scanned),
-      ...(old?.shipped && { shipped: true }),
+      ...(old?.shipped ? { shipped: true } : this.#looksShipped(scanned) && { restamped: true }),
       ...(isLog && { log: true }),
     };
+  }
+
+  #looksShipped({ path, size, mtimeMs }: Scanned): boolean {
+    const old = this.before(path);
+    if (old?.kind !== "file" || !(old.shipped ?? old.restamped)) return false;
+    return isSameVersion({ size: old.size, changedAtMs: old.mtimeMs }, { size, changedAtMs: mtimeMs });
   }
 
   /** A restored file keeps its group until it changes, because the merge may take each of its names from another node. */

@@ -14,7 +14,8 @@ import type { Repair } from "../../artifacts/results/check-results.ts";
 import type { Coverage } from "../../artifacts/results/coverage.ts";
 import type { FoundFile } from "../../artifacts/results/find-files.ts";
 import type { PartOfJob } from "../../artifacts/results/kept-results.ts";
-import { isLog, type Results } from "../../artifacts/results/made-results.ts";
+import { describeUpload, isLog, type Results } from "../../artifacts/results/made-results.ts";
+import { findUploads, isUploadAt } from "../../artifacts/results/uploaded-files.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { resultSources } from "../../mesh/members/preferred.ts";
 import type { NodeStorage } from "./open-storage.ts";
@@ -45,8 +46,10 @@ export class HeldResults {
     return written && { ...written, manifest: manifests.path(idOf(part)) };
   }
 
-  /** As `compareResults`. */
-  async compare(part: PartOfJob, files: FoundFile[]): Promise<JobFiles> {
+  /** As `compareResults`, of the files that the caller may get. */
+  async compare(part: PartOfJob & Pick<Results, "writtenOnly">, found: FoundFile[]): Promise<JobFiles> {
+    const isWithheld = findUploads((part.writtenOnly ? (await this.find(part))?.folders : null) ?? []);
+    const files = found.filter((file) => !isWithheld(storedPath(file.path), file));
     const manifest = this.#stores.manifests.path(idOf(part));
     return existsSync(manifest) ? this.#worker.call("compareResults", { manifest, files }) : { files };
   }
@@ -79,6 +82,8 @@ export class HeldResults {
     request: ReadJobFileRequest__Output,
     unchecked: () => AsyncIterable<FilePiece, void>,
   ): AsyncGenerator<FilePiece, void> {
+    if (request.writtenOnly && isUploadAt((await this.find(request))?.folders ?? [], request.path))
+      throw new Error(describeUpload(request.jobId, request.path));
     const path = storedPath(request.path);
     const results = request.unchecked || isLog(path) ? null : await this.find(request);
     if (results === null || !existsSync(results.manifest)) return yield* unchecked();

@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { status } from "@grpc/grpc-js";
 import { resultsKey } from "../../../model/job/results.ts";
 import { watchLogFolders } from "../../agent/output/log-folders.ts";
 import type { JobStorage } from "../../agent/part/job-storage.ts";
@@ -22,6 +23,8 @@ import { Transfers, type TransfersOptions } from "../../artifacts/streams/transf
 import { fetchItems, ItemBatches } from "../../agent/staging/item-batches.ts";
 import { bringTar } from "../../agent/staging/blobs/bring-tar.ts";
 import { fetchItemChunks } from "../../agent/staging/blobs/fetch-item-chunks.ts";
+import { askLeader } from "../../api/middleware/ask-leader.ts";
+import { callErrorOf } from "../../mesh/call-error.ts";
 import { warnJob } from "../../mesh/warn-job.ts";
 import { FolderReporter } from "../../volumes/observers/folder-reporter.ts";
 import { sessionsFolder } from "../../volumes/sftp/session-sockets.ts";
@@ -124,6 +127,15 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
     signal: ending,
   });
   const sources = { ...options, transfers, withSpace, drafts: folders.dataSets };
+  const askMaskedValues = (jobId: number, readerJobId: number) =>
+    askLeader(options, options.leaderName(), "peer.getMaskedValues", { jobId, readerJobId }).then(
+      (values) => (values.isOwn ? null : values),
+      (error: unknown) => {
+        // A leader that is not upgraded yet masks nothing.
+        if (callErrorOf(error).code === status.UNIMPLEMENTED) return null;
+        throw error;
+      },
+    );
   const batches = new ItemBatches((wanted, signal) =>
     wanted.items.content.tree
       ? fetchItems(sources, wanted, signal)
@@ -144,7 +156,7 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
     storage: {
       bringCode: (wanted, signal) =>
         wanted.code.tree ? bringCode(sources, wanted, signal) : bringTar(blobStore, wanted, signal),
-      bringInput: (wanted, signal) => bringInput(sources, wanted, signal),
+      bringInput: (wanted, signal) => bringInput({ ...sources, askMaskedValues }, wanted, signal),
       bringBatch: (wanted, signal) => batches.bring(wanted, signal),
       hashResults: (made) => manifests.complete(resultsKey(made.job, made.attempt, options.self), made),
       keepResults: async (made) => {

@@ -3,10 +3,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { status, type ServerWritableStream } from "@grpc/grpc-js";
 import type { HeldCheckpointRequest__Output } from "../../../proto/gen/gpumesh/v1/HeldCheckpointRequest.ts";
 import type { PeerHandlers } from "../../../proto/gen/gpumesh/v1/Peer.ts";
+import type { JobId } from "../../../model/ids.ts";
 import { checkpointRecord, type CheckpointRecord } from "../../../model/job/checkpoint.ts";
 import { resultsKey } from "../../../model/job/results.ts";
 import type { JobFilesService } from "../../agent/output/job-files-service.ts";
-import type { ApiContext } from "../../api/api-context.ts";
+import { freshStore, type ApiContext } from "../../api/api-context.ts";
 import { reportHoldings } from "../../artifacts/audit.ts";
 import { isShown } from "../../artifacts/results/find-files.ts";
 import type { WrittenFolder } from "../../artifacts/results/made-results.ts";
@@ -99,7 +100,15 @@ export function holderCalls(options: HolderOptions) {
         }
       }),
     LocateFiles: unary((call) => locateOnLeader(context, call.request.jobId)),
-    GetMaskedValues: unary((call) => getMaskedValues(context, call.request.jobId)),
+    GetMaskedValues: unary(async ({ request }) => {
+      const view = (await freshStore(context)).view();
+      const [owner, reader] = [request.jobId, request.readerJobId].map(
+        (id) => view.job(id as JobId)?.submittedBy,
+      );
+      return reader !== undefined && reader === owner
+        ? { isOwn: true }
+        : getMaskedValues(context, request.jobId);
+    }),
     GrantFiles: (call) =>
       stream(call, async function* () {
         const { checkpoint, names, publicKey, unchecked, writtenOnly } = call.request;

@@ -118,8 +118,8 @@ it("a batch script's output is masked among its results and in its checkpoint", 
     const line = `gpumesh job files get ${job} ${how}; find . -name said.out -exec cat {} +`;
     expect((await type("bob", `batch${how}`, line)).split("\n").at(-1)).toBe(`${STARS} some-project`);
   }
-  const follower = `gpumesh run -d --gpus 0 --inputs-from ${job} -- cat said.out`;
-  await expect(type("bob", "follower", follower)).rejects.toThrow("secrets of ann");
+  const follower = `gpumesh run --gpus 0 --inputs-from ${job} -- cat said.out`;
+  expect(await type("bob", "follower", follower)).toBe(`${STARS} some-project`);
 });
 
 it("a result that holds a credential is refused to others, and no result is changed", async () => {

@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { CODE_FOLDER_NAME } from "../../../../launch/layout.ts";
 import { hasCodeFolder } from "../../../../model/job/code-folder.ts";
+import { LIST_UPLOADS } from "../../../artifacts/results/uploaded-files.ts";
 import { isCodeLinked, unpackedMark } from "../../output/job-files.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
@@ -10,7 +11,8 @@ import { READY, readyUnless, type PreparationHook } from "./hook.ts";
 import { formatBytes } from "../../../../runtime/byte-size.ts";
 
 /** Files that are newer than the mark $2 are results. */
-const MARK = `mkdir -p "$1" && { [ -e "$2" ] || : >"$2"; }`;
+const MARK = `mkdir -p "$1" || exit
+[ -e "$2" ] || { (cd "$1" && ${LIST_UPLOADS}) >"$2.part" && touch "$2.part" && mv "$2.part" "$2"; }`;
 
 /** Brings the job's uploaded code, or makes an empty folder for a job that needs one of its own. */
 export function codeOf(

@@ -32,7 +32,7 @@ export function inputsOf(
           activity = `is fetching inputs from job ${input.job}: ${formatBytes(bytes)} so far`;
         };
         const brought = await storage
-          .bringInput({ part: handle.id, input, folder, user, onBytes, warn }, signal)
+          .bringInput({ part: handle.id, input, reader: entry.job, folder, user, onBytes, warn }, signal)
           .finally(() => (activity = null));
         if (brought.kind === "refused") return brought;
       }

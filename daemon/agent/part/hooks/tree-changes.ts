@@ -5,6 +5,7 @@ import { CODE_FOLDER_NAME } from "../../../../launch/layout.ts";
 import { hasCodeFolder } from "../../../../model/job/code-folder.ts";
 import { LIST_TREE, TREE_CHANGES_NAME } from "../../../artifacts/results/find-files.ts";
 import { hasRebootMark } from "../../../artifacts/results/reboot-mark.ts";
+import { LIST_TOUCHED_UPLOADS } from "../../../artifacts/results/uploaded-files.ts";
 import { isCodeLinked, unpackedMark } from "../../output/job-files.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { READY, readyUnless, type PreparationHook } from "./hook.ts";
@@ -21,6 +22,7 @@ done' "$4" {} +
 {
   ${LIST_TREE} | comm -z -23 "$2" -
   find . -type d -empty -printf 'd%p\0' | sort -z | comm -z -13 "$2" - | sed -z 's/^d/+/'
+  ${LIST_TOUCHED_UPLOADS}
 } >"$2.part"
 [ ! -s "$2.part" ] || mv "$2.part" ${TREE_CHANGES_NAME}`;
 

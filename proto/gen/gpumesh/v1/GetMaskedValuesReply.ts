@@ -7,6 +7,10 @@
 export interface GetMaskedValuesReply {
   'credentials'?: (string)[];
   'others'?: (string)[];
+  /**
+   * One user has submitted both jobs, so there are no values.
+   */
+  'isOwn'?: (boolean);
 }
 
 /**
@@ -15,4 +19,8 @@ export interface GetMaskedValuesReply {
 export interface GetMaskedValuesReply__Output {
   'credentials': (string)[];
   'others': (string)[];
+  /**
+   * One user has submitted both jobs, so there are no values.
+   */
+  'isOwn': (boolean);
 }

@@ -4,8 +4,16 @@ import type { Long } from '@grpc/proto-loader';
 
 export interface GetMaskedValuesRequest {
   'jobId'?: (number | string | Long);
+  /**
+   * The job that takes its files as inputs; 0 for none.
+   */
+  'readerJobId'?: (number | string | Long);
 }
 
 export interface GetMaskedValuesRequest__Output {
   'jobId': (number);
+  /**
+   * The job that takes its files as inputs; 0 for none.
+   */
+  'readerJobId': (number);
 }

@@ -16,6 +16,10 @@ export interface ListJobFilesRequest {
    * With `checkpoint`: the one of this name instead, for an export.
    */
   'checkpointName'?: (string);
+  /**
+   * Leave out the uploaded files that the job has not changed. Only daemons set it, by the caller's rights.
+   */
+  'writtenOnly'?: (boolean);
   '_checkpointName'?: "checkpointName";
 }
 
@@ -33,5 +37,9 @@ export interface ListJobFilesRequest__Output {
    * With `checkpoint`: the one of this name instead, for an export.
    */
   'checkpointName'?: (string);
+  /**
+   * Leave out the uploaded files that the job has not changed. Only daemons set it, by the caller's rights.
+   */
+  'writtenOnly': (boolean);
   '_checkpointName'?: "checkpointName";
 }
