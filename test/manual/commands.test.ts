@@ -47,6 +47,8 @@ const names: readonly (readonly [RegExp, () => string | Promise<string>])[] = [
     /(?<=update )12(?= --at-once)/,
     async () => typed(`gpumesh run -d --array 0-9 --after ${await running()} -- true`),
   ],
+  [/(?<=update )13(?= --env)/, async () => typed(`gpumesh run -d --after ${await running()} -- true`)],
+  [/^(?=.*--env HF_TOKEN)/, () => "HF_TOKEN=made-up "],
   [/(?<=get )12(?= metrics\.json)/, sweep],
   [
     /(?<=job cancel )'\*exp\*'/,
