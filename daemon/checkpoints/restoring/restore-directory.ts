@@ -162,8 +162,8 @@ function chooseEntries(
 ): ReadonlyMap<string, MergedEntry> {
   const saved = withParents(
     entriesForNode(merged, node),
-    ({ path, kind, shipped }) =>
-      !(hasNewCode && shipped) && !isExcluded?.(kind === "folder" ? `${path}/` : path),
+    ({ path, kind, shipped, restamped }) =>
+      !(hasNewCode && (shipped ?? restamped)) && !isExcluded?.(kind === "folder" ? `${path}/` : path),
   );
   const entries = new Map(saved.values().map((entry) => [entry.path, entry]));
   for (const scanned of hasNewCode ? scanFolder(folder, isExcluded).values() : []) {

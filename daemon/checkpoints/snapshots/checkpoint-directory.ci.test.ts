@@ -115,6 +115,8 @@ describe("between saves", () => {
       ["train.py", "gone.py"].forEach((name) => first.write(0, name, "old")),
     );
     gang.write(0, "run/model", "1");
+    gang.awaitTick();
+    fs.chmodSync(gang.path(0, "train.py"), 0o755);
     gang.pass(3_000);
     gang.restart(() => ["train.py", "lib/new.py"].forEach((name) => gang.write(0, name, "fixed")), true);
     expect(gang.files(0)).toEqual({ "train.py": "fixed", "lib/new.py": "fixed", "run/model": "1" });
