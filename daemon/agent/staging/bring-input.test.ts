@@ -11,6 +11,7 @@ import { CallError } from "../../mesh/call-error.ts";
 import { PeerServers } from "../../mesh/peer-server.fixture.ts";
 import type { Transfers } from "../../artifacts/streams/transfers.ts";
 import type { JobStorage, WantedInput } from "../part/job-storage.ts";
+import { TREE_CHANGES_NAME } from "../../artifacts/results/find-files.ts";
 import { bringInput } from "./bring-input.ts";
 
 let root: string;
@@ -137,6 +138,15 @@ it("masks the logs of another user's job, and alters no other file", async () =>
   );
 });
 
+it("neither alters nor takes a .out file with a secret, which may be a log or a result", async () => {
+  sh("echo some-model | tee n1/slurm-1.out >n2/test.pred.out");
+  await Promise.all([serve("n1"), serve("n2")]);
+  askMaskedValues.mockResolvedValueOnce(HIDDEN).mockResolvedValueOnce(HIDDEN);
+  expect(await bring("n2")).toHaveProperty("reason", expect.stringMatching(/^test.pred.out of job 1 holds/));
+  expect(await bring("n1")).toEqual({ kind: "prepared" });
+  expect(sh("cat code/slurm-1.out")).toBe("**********\n");
+});
+
 it("leaves nothing of another user's job if a file holds a credential, also across two reads", async () => {
   sh("touch n1/model; head -c 1048570 /dev/zero >n2/args; echo made-up-token >>n2/args");
   await Promise.all([serve("n1"), serve("n2")]);
@@ -172,6 +182,8 @@ it("waits after an interruption until another holder answers", async () => {
 it("refuses to start without inputs", async () => {
   expect(await bring("n1")).toHaveProperty("reason", expect.stringMatching(/are gone.*gpumesh job rerun 1/));
   await serve("n1");
+  expect(await bring("n1")).toHaveProperty("reason", expect.stringContaining("job 1 left no files"));
+  sh(String.raw`printf '=key\0' >n1/${TREE_CHANGES_NAME}`);
   expect(await bring("n1")).toHaveProperty("reason", expect.stringContaining("job 1 left no files"));
 });
 

@@ -49,7 +49,7 @@ find . -name __pycache__ -prune -o -type f -exec sh -c '
       exit 1
     fi
   done' sh {} +`;
-const HAS_FILES = `[ -s "$1/changes" ] || [ -n "$(ls -A "$1/all")" ]`;
+const HAS_FILES = `grep -qzv '^=' "$1/changes" || [ -n "$(ls -A "$1/all")" ]`;
 const FINISH = `cd "$2" || exit
 if [ -s "$1/changes" ]; then
   ${LIST_TREE} | comm -z -12 - "$1/changes" | sort -zr | cut -zc2- | xargs -0r rm -df 2>/dev/null
@@ -195,7 +195,7 @@ function describeConflict(job: number, conflict: string): string {
 
 function refuseCredential(job: number, path: string): Readiness {
   return readyUnless(
-    `${path} of job ${job} holds a credential, so other users cannot take that job's files as inputs; fetch those that you need, and upload them: gpumesh job files get ${job} PATH`,
+    `${path} of job ${job} holds a secret, so other users cannot take that job's files as inputs; fetch those that you need, and upload them: gpumesh job files get ${job} PATH`,
   );
 }
 
