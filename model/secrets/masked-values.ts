@@ -5,7 +5,7 @@ import { isVolumeSecret, REGISTRY_PASSWORD, secretsIn, type Secret } from "./sec
 
 /** The values that only a job's own user sees. */
 export interface MaskedValues {
-  /** Masked in all files. */
+  /** No file with one of these reaches another user. */
   readonly credentials: readonly string[];
   /** Masked only in logs and reasons. Such a value may be a model's name, without which a result would be broken. */
   readonly others: readonly string[];
@@ -36,7 +36,9 @@ export function listMaskedValues(spec: Spec, valuesOf: (secret: Secret) => reado
       .flatMap((names) => names.split(" ")),
   );
   // The other secrets of a batch script are its text and all variables of its submitter's shell, such as HOME.
-  const chosen = isBatchScript(spec) ? rest.filter(({ name }) => given.has(name)) : rest;
+  const chosen = isBatchScript(spec)
+    ? rest.filter(({ name }) => given.has(name) || name.startsWith(MASKED_PREFIX))
+    : rest;
   return {
     credentials: [
       ...secrets.filter(isCredential).flatMap(textsOf),
@@ -49,6 +51,20 @@ export function listMaskedValues(spec: Spec, valuesOf: (secret: Secret) => reado
     ],
     others: chosen.flatMap(textsOf).filter((text) => !DECIMAL.test(text)),
   };
+}
+
+/** A batch script's secret is masked only if it was given on purpose. So each plain variable of these names gets a copy that is. */
+export function withMaskedCopies(spec: JobSpec, names: ReadonlySet<string>): JobSpec {
+  if (!isBatchScript(spec)) return spec;
+  const copies = spec.environment
+    .filter(({ name }) => names.has(name))
+    .map((variable) => ({ ...variable, name: MASKED_PREFIX + variable.name }));
+  const secrets = (spec.secrets ?? []).filter(({ name }) => !copies.some((copy) => copy.name === name));
+  return { ...spec, secrets, environment: [...spec.environment, ...copies] };
+}
+
+export function withoutMaskedPrefix(name: string): string {
+  return name.startsWith(MASKED_PREFIX) ? name.slice(MASKED_PREFIX.length) : name;
 }
 
 /** A text that a node expands, and what stands between its references. */
@@ -71,5 +87,5 @@ function isBatchScript({ secrets = [] }: Pick<JobSpec, "secrets">): boolean {
 function isCredential(variable: Secret | NamedValue): boolean {
   const { name } = variable;
   if ("kept" in variable || name === REGISTRY_PASSWORD || isVolumeSecret(name)) return true;
-  return looksLikeCredential(name.startsWith(MASKED_PREFIX) ? name.slice(MASKED_PREFIX.length) : name);
+  return looksLikeCredential(withoutMaskedPrefix(name));
 }

@@ -1,6 +1,6 @@
 import { createReadStream, type PathLike } from "node:fs";
 import { chmod, open } from "node:fs/promises";
-import { LOG_NAME } from "../../../model/secrets/log-name.ts";
+import { chooseFileRule, groupValues } from "../../../model/secrets/file-rule.ts";
 import type { MaskedValues } from "../../../model/secrets/masked-values.ts";
 import { Mask, MaskedPieces } from "../../../runtime/mask.ts";
 import { writeAll } from "../../../transfer/direct-io.ts";
@@ -12,22 +12,25 @@ const PIECE_BYTES = 1_048_576;
 
 /**
  * Masks the logs among the files of another user's job, in a folder that only the daemon can enter. Returns the path of the
- * first other file that holds a credential, or null.
+ * first other file that holds a secret, or null.
  */
 export async function screenInput(
   folder: string,
-  { credentials, others }: MaskedValues,
+  values: MaskedValues,
   signal: AbortSignal,
 ): Promise<string | null> {
-  const [ofLogs, ofResults] = [new Mask([...credentials, ...others]), new Mask(credentials)];
-  if (ofLogs.isEmpty) return null;
+  const { all, credentials } = groupValues(values);
+  const masks = { all: new Mask(all), credentials: new Mask(credentials) };
+  if (masks.all.isEmpty) return null;
   for await (const files of findFiles({ path: folder }, undefined, { encoding: "latin1" }))
     for (const { path, changedAtMs, mode } of files.filter(({ link }) => link === "")) {
       const onDisk = pathOnDisk(folder, path);
-      if (LOG_NAME.test(path)) {
-        await maskFile(onDisk, ofLogs, signal);
+      const rule = chooseFileRule(path);
+      const mask = masks[rule.of];
+      if (rule.action === "mask") {
+        await maskFile(onDisk, mask, signal);
         stampFile(onDisk, changedAtMs, mode);
-      } else if (!ofResults.isEmpty && (await holdsValue(onDisk, ofResults, signal))) return shownPath(path);
+      } else if (!mask.isEmpty && (await holdsValue(onDisk, mask, signal))) return shownPath(path);
     }
   return null;
 }

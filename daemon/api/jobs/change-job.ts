@@ -14,6 +14,7 @@ import { requeueOf, updatedSpec, type JobUpdate } from "../../../model/job/job-c
 import { listReplacedSecrets } from "../../../model/job/batch-variables.ts";
 import type { JobRecord, JobSpec } from "../../../model/job/job.ts";
 import { listVariableNames } from "../../../model/secrets/hidden-variables.ts";
+import { MASKED_PREFIX } from "../../../model/secrets/masked-values.ts";
 import { namesOfSecrets } from "../../../model/secrets/secret.ts";
 import { ownerOfJob } from "../../security/sealing.ts";
 import { checkUpgraded, sealVariables } from "./job-secrets.ts";
@@ -209,7 +210,9 @@ function sealUpdate(
   const owner = ownerOfJob(first.requestId);
   const changed = updatedSpec(first.spec, update);
   const { secrets = [] } = sealVariables(context, changed, owner, names);
-  const sealed = secrets.filter(({ name }) => env.some((one) => one.name === name));
+  const sealed = secrets.filter(({ name }) =>
+    env.some((one) => one.name === name || MASKED_PREFIX + one.name === name),
+  );
   if (sealed[0] === undefined) return update;
   checkUpgraded(context, `the update gives the secret ${sealed[0].name} a value`);
   const plain = env.filter(({ name }) => !sealed.some((one) => one.name === name));

@@ -3,13 +3,15 @@ import type { FilePiece } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
 import type { GetMaskedValuesReply } from "../../../proto/gen/gpumesh/v1/GetMaskedValuesReply.ts";
 import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import type { ReadJobFileRequest__Output } from "../../../proto/gen/gpumesh/v1/ReadJobFileRequest.ts";
-import { jobId } from "../../../model/ids.ts";
-import type { JobRecord } from "../../../model/job/job.ts";
+import { jobId, type JobId } from "../../../model/ids.ts";
+import { memberId } from "../../../model/job/job-array.ts";
+import type { JobRecord, JobSummary } from "../../../model/job/job.ts";
 import { parseJobSpec } from "../../../model/schemas.ts";
-import { LOG_NAME } from "../../../model/secrets/log-name.ts";
+import { chooseFileRule, groupValues } from "../../../model/secrets/file-rule.ts";
 import { mayHaveMaskedValues, type MaskedValues } from "../../../model/secrets/masked-values.ts";
 import type { Principal } from "../../../model/users/principal.ts";
 import { mayDo } from "../../../model/users/user.ts";
+import type { StateView } from "../../../state/state-view.ts";
 import { CallError, callErrorOf } from "../../mesh/call-error.ts";
 import { openMaskedValues } from "../../orders/open-masked-values.ts";
 import { Mask } from "../../../runtime/mask.ts";
@@ -38,20 +40,18 @@ export class JobReader {
 
   /** The mask for logs. Throws a CallError if the values cannot be had. */
   async mask(): Promise<Mask> {
-    const { credentials, others } = await this.#askValues();
-    return new Mask([...credentials, ...others]);
+    return new Mask(groupValues(await this.#askValues()).all);
   }
 
-  /** Masks a log. Stars would corrupt any other file, so that is refused if it holds a credential. */
   async *readFile(
     { path, checkpoint, offset }: Pick<ReadJobFileRequest__Output, "path" | "checkpoint" | "offset">,
     read: (offset: number) => AsyncIterable<FilePiece, void>,
   ): AsyncGenerator<FilePiece, void> {
-    if (LOG_NAME.test(path) || (checkpoint === "" && path.startsWith("logs/")))
-      return yield* readMaskedFile(await this.mask(), offset, read);
+    const rule = chooseFileRule(path, checkpoint === "" && path.startsWith("logs/"));
+    const mask = new Mask(groupValues(await this.#askValues())[rule.of]);
+    if (rule.action === "mask") return yield* readMaskedFile(mask, offset, read);
     const { id, submittedBy } = this.job;
     const why = `${path} holds a secret of job ${Number(id)}, so only ${submittedBy} gets that file`;
-    const mask = new Mask((await this.#askValues()).credentials);
     yield* readUnlessSecret(mask, offset, read, new CallError(status.FAILED_PRECONDITION, why));
   }
 
@@ -79,19 +79,32 @@ export async function getMaskedValues(context: ApiContext, job: number): Promise
   return { credentials: [...credentials], others: [...others] };
 }
 
-/** Includes the values of the jobs that it resumes, whose output may be in its checkpoint. Throws a CallError if one is lost. */
+/** Includes the values of the jobs whose files it has got. Throws a CallError if one is lost. */
 export async function loadMaskedValues(store: Store, id: number): Promise<MaskedValues> {
   const all: MaskedValues[] = [];
-  for (let found = store.view().job(jobId(id)); found !== undefined && found.removed === undefined;) {
+  const ids = new Set([jobId(id)]);
+  for (const next of ids) {
+    const found = findJobOrTask(store.view(), next);
+    if (found === undefined || found.removed !== undefined) continue;
     const job: JobRecord | null = await store.wholeJob(found);
     if (job === null) throw cannotMask(id, found.submittedBy, `the details of job ${found.id} are lost`);
     const values = openMaskedValues(store.view(), job);
     if (values.lost !== undefined)
       throw cannotMask(id, job.submittedBy, `the mesh no longer has the value that ${values.lost} had`);
     all.push(values);
-    found = job.spec.resumes && store.view().job(job.spec.resumes.job);
+    const { resumes, inputsFrom = [] } = job.spec;
+    if (resumes !== undefined) ids.add(resumes.job);
+    // Another user's files have come without that user's secrets.
+    for (const input of inputsFrom)
+      if (findJobOrTask(store.view(), input)?.submittedBy === job.submittedBy) ids.add(input);
   }
   return { credentials: all.flatMap((one) => one.credentials), others: all.flatMap((one) => one.others) };
+}
+
+/** The first task stands for its array, whose secrets it has. */
+function findJobOrTask(view: StateView, id: JobId): JobSummary | undefined {
+  const [run] = view.array(id)?.indexes ?? [];
+  return view.job(run ? memberId(id, run.first) : id);
 }
 
 function cannotMask(id: number, submitter: string | undefined, why: string): CallError {

@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { parseSweepFile } from "../../../jobfile/sweep/sweep-file.ts";
 import { jobId } from "../../../model/ids.ts";
+import { listMaskedValues } from "../../../model/secrets/masked-values.ts";
 import { Admission } from "../../../scheduler/admission/admission.ts";
 import type { State } from "../../../state/state.ts";
 import { secretsOfJob } from "../../orders/open-secrets.ts";
@@ -72,6 +73,19 @@ it.each(CHANGES)("an update of a job or an array hides %j", async (one, values) 
     expect(opened(1)).toEqual(values);
     expect(find(1).spec.environment.map(({ name }) => name)).not.toContain(one.name);
   }
+});
+
+it("a batch script's variable is masked if a rerun or an update gives it", async () => {
+  const { context, find, opened } = await meshWith("secrets: {SBATCH_SCRIPT_0: text, PROJECT: inherited}");
+  const listOthers = (id: number) =>
+    listMaskedValues(find(id).spec, ({ name }) => [opened(id)?.[name] ?? ""]).others;
+  const given = variable("CRED", true);
+  const request = { failed: false, resume: false, resumeArgs: "", set: [] };
+  await rerunJob(context, { ...request, requestId: "request-2", jobId: 1, env: [given] }, ann);
+  expect(listOthers(2)).toEqual(["new"]);
+  const variables = { set: [{ ...given, value: "newer" }], unset: [] };
+  await changeJob(context, { requestId: "request-3", jobId: 2, action: "update", variables }, ann);
+  expect(listOthers(2)).toEqual(["newer"]);
 });
 
 it("a stored job's plain credential is not shown, and goes into no other user's rerun", async () => {

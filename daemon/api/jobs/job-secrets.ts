@@ -4,6 +4,7 @@ import { text } from "../../../jobfile/schema/schema-parts.ts";
 import type { Fault } from "../../../model/fault.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
 import { hideVariables, isCredential } from "../../../model/secrets/hidden-variables.ts";
+import { withMaskedCopies, withoutMaskedPrefix } from "../../../model/secrets/masked-values.ts";
 import { placeOfSecret, withValues } from "../../../model/secrets/secret.ts";
 import { seal } from "../../security/sealing.ts";
 import { CallError } from "../../mesh/call-error.ts";
@@ -57,8 +58,8 @@ export function sealVariables(
 ): JobSpec {
   const store = storeOf(context);
   const sealed = hideVariables(
-    spec,
-    (one) => names.has(one.name) || (hidesCredentials(context) && isCredential(one)),
+    withMaskedCopies(spec, names),
+    (one) => names.has(withoutMaskedPrefix(one.name)) || (hidesCredentials(context) && isCredential(one)),
     ({ name, value }) => seal(authorityKeyOf(store), { owner, name }, value),
   );
   checkSecrets(context, sealed);

@@ -50,9 +50,11 @@ it("a colleague's files are inputs only if none holds a credential", async () =>
   const [clean, leaking] = [await train("echo weights"), await train("echo $HF_TOKEN")];
   const read = (user: string, job: number) =>
     type(user, "read", `${RUN} --inputs-from ${job} -- cat out/args`);
-  await expect(read("bob", leaking)).rejects.toThrow(`out/args of job ${leaking} holds a credential`);
+  await expect(read("bob", leaking)).rejects.toThrow(`out/args of job ${leaking} holds a secret`);
   expect(await read("bob", clean)).toBe("weights");
   expect(await read("ann", leaking)).toBe(VALUE);
+  const follower = await finish("read", `${RUN} -d --inputs-from ${leaking} -- cat out/args`);
+  expect(await type("bob", ".", `gpumesh job logs ${follower}`)).toBe("*".repeat(VALUE.length));
   await expect(type("bob", "read", `${RUN} --resume-from ${leaking} -- true`)).rejects.toThrow(
     "secrets of ann",
   );

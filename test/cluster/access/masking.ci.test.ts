@@ -107,7 +107,7 @@ it("a secret stays masked after an update took it from the job", async () => {
 
 it("a batch script's output is masked among its results and in its checkpoint", async () => {
   const script = String.raw`#!/bin/sh\necho $WANDB_API_KEY $PROJECT\n`;
-  const sbatch = "gpumesh slurm sbatch --parsable --upload --output said.out job.sh";
+  const sbatch = "gpumesh slurm sbatch --parsable --upload --output said.log job.sh";
   const job = await type(
     "ann",
     "batch",
@@ -115,10 +115,10 @@ it("a batch script's output is masked among its results and in its checkpoint", 
   );
   await mesh.succeeded(Number(job));
   for (const how of ["", "--checkpoint"]) {
-    const line = `gpumesh job files get ${job} ${how}; find . -name said.out -exec cat {} +`;
+    const line = `gpumesh job files get ${job} ${how}; find . -name said.log -exec cat {} +`;
     expect((await type("bob", `batch${how}`, line)).split("\n").at(-1)).toBe(`${STARS} some-project`);
   }
-  const follower = `gpumesh run --gpus 0 --inputs-from ${job} -- cat said.out`;
+  const follower = `gpumesh run --gpus 0 --inputs-from ${job} -- cat said.log`;
   expect(await type("bob", "follower", follower)).toBe(`${STARS} some-project`);
 });
 
