@@ -122,6 +122,23 @@ describe("between saves", () => {
     expect(gang.files(0)).toEqual({ "train.py": "fixed", "lib/new.py": "fixed", "run/model": "1" });
   });
 
+  it("keeps a file that was moved over an upload of its size and time", () => {
+    const ship = (gang: TestGang): void => {
+      for (const name of ["old", "new"]) {
+        gang.write(0, name, name);
+        fs.utimesSync(gang.path(0, name), 5, 5);
+      }
+    };
+    using gang = new TestGang(1, ship);
+    gang.write(0, "model", "1");
+    gang.pass(3_000);
+    gang.awaitTick();
+    fs.renameSync(gang.path(0, "new"), gang.path(0, "old"));
+    gang.pass(600_000);
+    gang.restart(ship, true);
+    expect(gang.files(0)["old"]).toBe("new");
+  });
+
   it("leaves out what is excluded, and leaves it alone at a restore", () => {
     using gang = new TestGang(1);
     gang.exclude = ["cache/", "*.tmp"];

@@ -167,14 +167,15 @@ export class DirectorySnapshot {
       // So the next snapshot reads it again.
       signature: isMapped ? "" : signature(scanned),
       linkGroup: this.#linkGroup(scanned),
-      ...(old?.shipped ? { shipped: true } : this.#looksShipped(scanned) && { restamped: true }),
+      ...(old?.shipped ? { shipped: true } : this.#looksShipped(scanned, content) && { restamped: true }),
       ...(isLog && { log: true }),
     };
   }
 
-  #looksShipped({ path, size, mtimeMs }: Scanned): boolean {
+  #looksShipped({ path, ino, size, mtimeMs }: Scanned, content: FileContent | undefined): boolean {
     const old = this.before(path);
     if (old?.kind !== "file" || !(old.shipped ?? old.restamped)) return false;
+    if (old.signature?.startsWith(`${ino} `) !== true || hasOtherBytes(old, content)) return false;
     return isSameVersion({ size: old.size, changedAtMs: old.mtimeMs }, { size, changedAtMs: mtimeMs });
   }
 
