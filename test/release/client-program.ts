@@ -1,5 +1,9 @@
 import { existsSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
 import type * as Client from "../../cli/client/client.ts";
+import { HANG_MS } from "../../runtime/testing/hang.ts";
+
+class LostLog extends Error {}
 
 /**
  * A user's program with the arguments CLIENT CONTEXT JOB FINISH. It uses the client at the path CLIENT to follow the
@@ -23,7 +27,7 @@ while (!existsSync(finish)) {
   const word = `word-${submitted}`;
   const job = await mesh.wait(await submit(word));
   if (job.state !== "succeeded") throw new Error(`job ${job.id} ${job.state}: ${job.reason}`);
-  const log = await textOf(job.id, false);
+  const log = await readEndedLog(job.id);
   if (log !== `${word}\n`) throw new Error(`job ${job.id} printed ${JSON.stringify(log)}, not ${word}`);
 }
 await followedJob;
@@ -37,10 +41,20 @@ async function submit(word: string): Promise<number> {
   return result.jobId;
 }
 
+/** A log is out of reach while its node restarts, unless another node has its copy already. */
+async function readEndedLog(id: number): Promise<string> {
+  for (const untilMs = Date.now() + HANG_MS; ; await sleep(200))
+    try {
+      return await textOf(id, false);
+    } catch (error) {
+      if (!(error instanceof LostLog) || Date.now() > untilMs) throw error;
+    }
+}
+
 async function textOf(id: number, follow: boolean): Promise<string> {
   let text = "";
   for await (const piece of mesh.logs(id, { follow, stream: "stdout" })) {
-    if (piece.kind === "lost") throw new Error(`the log of job ${id} is lost: ${piece.reason}`);
+    if (piece.kind === "lost") throw new LostLog(`the log of job ${id} is lost: ${piece.reason}`);
     text += Buffer.from(piece.data).toString();
   }
   return text;
