@@ -5,7 +5,7 @@ import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import type { ReadJobFileRequest__Output } from "../../../proto/gen/gpumesh/v1/ReadJobFileRequest.ts";
 import { jobId, type JobId } from "../../../model/ids.ts";
 import { memberId } from "../../../model/job/job-array.ts";
-import type { JobRecord, JobSummary } from "../../../model/job/job.ts";
+import type { JobRecord, JobSpec, JobSummary } from "../../../model/job/job.ts";
 import { parseJobSpec } from "../../../model/schemas.ts";
 import { chooseFileRule, groupValues } from "../../../model/secrets/file-rule.ts";
 import { mayHaveMaskedValues, type MaskedValues } from "../../../model/secrets/masked-values.ts";
@@ -99,6 +99,11 @@ export async function loadMaskedValues(store: Store, id: number): Promise<Masked
       if (findJobOrTask(store.view(), input)?.submittedBy === job.submittedBy) ids.add(input);
   }
   return { credentials: all.flatMap((one) => one.credentials), others: all.flatMap((one) => one.others) };
+}
+
+/** Whether the job's files may hold secrets: its own, or those of a job whose files it has got. */
+export async function mayHoldSecrets(store: Store, id: number, spec: JobSpec): Promise<boolean> {
+  return mayHaveMaskedValues(spec) || groupValues(await loadMaskedValues(store, id)).all.length > 0;
 }
 
 /** The first task stands for its array, whose secrets it has. */

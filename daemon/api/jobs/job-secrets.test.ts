@@ -47,6 +47,7 @@ const variable = (name: string, hidden = false) => ({ name, value: "new", litera
 const CHANGES = [
   [variable("MINE"), { MINE: "new" }],
   [variable("OTHER", true), { MINE: "old", OTHER: "new" }],
+  [variable("MASKED_DB", true), { MINE: "old", MASKED_DB: "new" }],
   [variable("HF_TOKEN"), { MINE: "old", HF_TOKEN: "new" }],
 ] as const;
 const WITH_SECRET = "secrets: {MINE: old}\nenv: {OTHER: plain}";

@@ -59,7 +59,10 @@ export function sealVariables(
   const store = storeOf(context);
   const sealed = hideVariables(
     withMaskedCopies(spec, names),
-    (one) => names.has(withoutMaskedPrefix(one.name)) || (hidesCredentials(context) && isCredential(one)),
+    (one) =>
+      names.has(one.name) ||
+      names.has(withoutMaskedPrefix(one.name)) ||
+      (hidesCredentials(context) && isCredential(one)),
     ({ name, value }) => seal(authorityKeyOf(store), { owner, name }, value),
   );
   checkSecrets(context, sealed);

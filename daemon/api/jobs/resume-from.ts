@@ -2,7 +2,6 @@ import { status } from "@grpc/grpc-js";
 import { warnOfMissingKey, warnOfVariable } from "../../../model/job/bucket-advice.ts";
 import { bucketUrl } from "../../../model/job/export.ts";
 import type { JobRecord, JobSpec } from "../../../model/job/job.ts";
-import { mayHaveMaskedValues } from "../../../model/secrets/masked-values.ts";
 import type { Principal } from "../../../model/users/principal.ts";
 import { listExporters } from "../../../state/files/exports.ts";
 import { orderBucketTask } from "../../orders/bucket-order.ts";
@@ -10,7 +9,7 @@ import { CallError } from "../../mesh/call-error.ts";
 import type { Store } from "../../state-store/store.ts";
 import { freshStore, type ApiContext } from "../api-context.ts";
 import { Admitter, type Outcome } from "./admit.ts";
-import { loadMaskedValues } from "./job-reader.ts";
+import { mayHoldSecrets } from "./job-reader.ts";
 import { joinWarnings } from "./warnings.ts";
 import { findSharedDirectory } from "../../../model/job/shared-directory.ts";
 
@@ -46,15 +45,13 @@ export async function resolveResumeFrom(
   };
 }
 
-/** A restore masks nothing. The checkpoint may also hold the secrets of a job that the source has resumed. */
+/** A restore masks nothing. */
 export async function checkMayResume(
   store: Store,
   { id, spec, submittedBy }: Pick<JobRecord, "id" | "spec" | "submittedBy">,
   user: Principal,
 ): Promise<void> {
-  if (submittedBy === user.name) return;
-  if (!mayHaveMaskedValues(spec) && Object.values(await loadMaskedValues(store, id)).flat().length === 0)
-    return;
+  if (submittedBy === user.name || !(await mayHoldSecrets(store, id, spec))) return;
   throw new CallError(
     status.PERMISSION_DENIED,
     `the checkpoint of job ${id} may hold secrets of ${submittedBy}; ask ${submittedBy} to resume it, or fetch it, and upload that: gpumesh job files get ${id} --checkpoint`,
