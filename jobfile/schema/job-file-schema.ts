@@ -244,7 +244,7 @@ const nativeOnlyShape = {
     .boolean("true or false")
     .describe("The job waits until your earlier jobs of the same name have ended. Default: false.")
     .optional(),
-  exposedPorts: z
+  expose: z
     .array(
       z.int(PORTS_ALLOWED).min(1, PORTS_ALLOWED).max(PORT_MAX, PORTS_ALLOWED),
       `a list of ${PORTS_ALLOWED}`,

@@ -42,13 +42,13 @@ export interface JobUpdate {
   readonly unset?: readonly string[];
   /** Replaces all dependencies, except those on the sources of inputs. */
   readonly after?: readonly Dependency[];
-  readonly exposedPorts?: readonly number[];
+  readonly expose?: readonly number[];
 }
 
 /** The part of an update that also a job with nodes takes. */
 export function forStarted(update: JobUpdate): JobUpdate {
-  const { priority, maxRunSeconds, name, exposedPorts } = update;
-  return defined({ priority, maxRunSeconds, name, exposedPorts });
+  const { priority, maxRunSeconds, name, expose } = update;
+  return defined({ priority, maxRunSeconds, name, expose });
 }
 
 export function updatedSpec(spec: JobSpec, update: JobUpdate = {}): JobSpec {

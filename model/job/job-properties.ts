@@ -63,7 +63,7 @@ export const JOB_PROPERTIES = {
   account: { shown: "never" },
   confined: { shown: "never" },
   credential: { shown: "never" },
-  exposedPorts: { shown: "as it is" },
+  expose: { shown: "as it is" },
 
   // Its files
   workingDirectory: { shown: "as it is" },

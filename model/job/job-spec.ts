@@ -372,7 +372,7 @@ export const jobSpec = z.object({
   /** The job also waits for its user's earlier jobs of the same name. */
   singleton: z.literal(true).exactOptional(),
   /** Contributors of its workspace may reach these ports without the right to run a command in the job. */
-  exposedPorts: listOf(z.int()).exactOptional(),
+  expose: listOf(z.int()).exactOptional(),
   /** The items of a map, as `Items` in submit.proto describes them; absent for all other jobs. */
   items: z
     .object({

@@ -104,9 +104,7 @@ export const FORMS: Readonly<Record<Exclude<keyof JobSpec, Derived | NeedsNode>,
   ],
   moveUpAfterSeconds: [{ file: { alternatives: [{ pool: "other" }], moveUpAfter: "1h" } }],
   hold: [{ file: { hold: true }, options: "--set hold=yes", sbatch: "--hold" }],
-  exposedPorts: [
-    { file: { exposedPorts: [6006, 8265] }, options: "--expose 6006,8265", update: "--expose 6006,8265" },
-  ],
+  expose: [{ file: { expose: [6006, 8265] }, options: "--expose 6006,8265", update: "--expose 6006,8265" }],
   singleton: [{ file: { singleton: true }, options: "--set singleton=yes", sbatch: "-d singleton" }],
   begin: [
     {

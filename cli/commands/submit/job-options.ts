@@ -93,7 +93,7 @@ export const JOB_OPTIONS: readonly JobOption[] = [
     flags: "--expose <ports>",
     help: "let colleagues reach these ports with job forward: 6006 or 6006,8265",
     heading: "Data and results",
-    sets: ["exposedPorts"],
+    sets: ["expose"],
   },
   {
     flags: "--pool <name>",
@@ -198,7 +198,7 @@ export function jobProperties(flags: JobFlags): Readonly<Record<string, unknown>
     ...commonProperties(flags),
     gpu: flags.gpu,
     gpuIds: flags.gpuIds,
-    exposedPorts: portsOf(flags.expose),
+    expose: portsOf(flags.expose),
     gpusPerNode: numberOf("--gpus", flags.gpus),
     slotsPerNode: numberOf("--slots", flags.slots),
     resources: flags.memory === undefined ? undefined : { memory: flags.memory },

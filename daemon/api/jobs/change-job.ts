@@ -117,8 +117,7 @@ async function admitUpdate(context: ApiContext, request: Request, by: Principal)
     await checkNewContent(context, jobId(request.jobId), target, typed, by);
   }
   const asked = sealUpdate(context, request, target, typed);
-  if (asked.exposedPorts !== undefined)
-    authorizeExposure(storeOf(context).view(), request.jobId, affected, by);
+  if (asked.expose !== undefined) authorizeExposure(storeOf(context).view(), request.jobId, affected, by);
   const admitter = new Admitter(context, by);
   let update: Admitted<JobUpdate> | undefined;
   for (const job of affected) {

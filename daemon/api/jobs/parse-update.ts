@@ -45,7 +45,7 @@ export function parseUpdate(
     after: given(request.after, parseAfter),
     priority: field("priority", (text, refuse) => parsePriority(text) ?? refuse(PRIORITY_ALLOWED)),
     maxRunSeconds: field("time", (text, refuse) => parseTimeLimit(text, specs, refuse)),
-    exposedPorts: field("expose", (text, refuse) => parsePorts(text) ?? refuse(`${PORTS_ALLOWED}, or none`)),
+    expose: field("expose", (text, refuse) => parsePorts(text) ?? refuse(`${PORTS_ALLOWED}, or none`)),
     name: field("name", parseName),
     pool: given(field("pool", parseName), poolId),
     begin: field("begin", (text, refuse) => parseBeginTime(text, now) ?? refuse(beginTimeAllowed(text))),

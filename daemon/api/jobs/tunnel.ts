@@ -68,10 +68,10 @@ export function memberNamed(directory: Directory, name: string): string {
 export function authorizeTunnel(job: Job, open: TunnelOpen__Output, user: Principal): TunnelOpen__Output {
   const { id, specJson = "", submittedBy, isolated = false } = job;
   if (!isConfined(user)) return { ...open, ownPortsOnly: isolated };
-  const { confined, exposedPorts = [] } = JSON.parse(specJson) as Partial<JobSpec>;
+  const { confined, expose = [] } = JSON.parse(specJson) as Partial<JobSpec>;
   const { command, port = 0 } = open;
   const mayRun = confined === true && (!isolated || submittedBy === user.name);
-  if (mayRun || (!command && exposedPorts.includes(port))) return { ...open, ownPortsOnly: true };
+  if (mayRun || (!command && expose.includes(port))) return { ...open, ownPortsOnly: true };
   const why =
     confined === true
       ? `job ${Number(id)} belongs to ${submittedBy}`
