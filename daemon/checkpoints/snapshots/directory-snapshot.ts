@@ -175,7 +175,7 @@ export class DirectorySnapshot {
   #looksShipped({ path, ino, size, mtimeMs }: Scanned, content: FileContent | undefined): boolean {
     const old = this.before(path);
     if (old?.kind !== "file" || !(old.shipped ?? old.restamped)) return false;
-    if (old.signature?.startsWith(`${ino} `) !== true || hasOtherBytes(old, content)) return false;
+    if (!old.signature?.startsWith(`${ino} `) || hasOtherBytes(old, content)) return false;
     return isSameVersion({ size: old.size, changedAtMs: old.mtimeMs }, { size, changedAtMs: mtimeMs });
   }
 
