@@ -106,9 +106,9 @@ function showReply(reply: object): string {
   );
 }
 
-/** A stream has a byte of flags and four of length before each message. */
+/** A stream has a byte of flags, 0 or 2, and four of length before each message. */
 function showBody(body: Buffer): string {
-  if (body.length === 0 || body.toString("latin1", 0, 1) === "{") return body.toString();
+  if (body[0] !== 0 && body[0] !== 2) return body.toString();
   const end = 5 + body.readUInt32BE(1);
   const message: unknown = JSON.parse(body.toString("utf8", 5, end), (field, value: string) =>
     field === "data" ? atob(value) : value,
