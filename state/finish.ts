@@ -98,7 +98,7 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
     last ??
     refusal ??
     fallback?.outcome ??
-    stalledAtTimeLimit(job, next.outcome) ??
+    stalledAtTimeLimit(job, next.attempt, next.outcome) ??
     withLoss(ended, next.outcome);
   if (outcome.kind === "succeed") learnFrom(state, job, nodes, at);
   if (failed && outcome.kind === "fail") noteFailure(state, failed.node, job.id);

@@ -10,13 +10,17 @@ import type {
 } from "../model/job/job.ts";
 import { OVERDUE_EXIT_CODE } from "../model/job/time-limits.ts";
 import { INFRASTRUCTURE_EXIT_CODE, interrupted } from "./interruption.ts";
-import { findNewerWeights, hasAdvanced } from "./checkpoints.ts";
+import { isPassedOver } from "../model/job/declared-saves.ts";
+import { findNewerWeights, hasAdvanced, isProgress } from "./checkpoints.ts";
 
 /** After this many refused preparations in a row the job fails, because no node seems able to prepare it. */
 export const REFUSALS_MAX = 3;
 
 /** After this many launches in a row that fail before any rank starts, the last one counts as the job's own failure. */
 export const LAUNCHES_MAX = 3;
+
+/** A job is not requeued for ever: it fails at this many time limits in a row after which it has nothing new to resume from. */
+export const STALLS_MAX = 5;
 
 /** Whether the commands of a part succeeded. If not, `outcome` says what follows the attempt. */
 export type Verdict = { readonly kind: "good" } | { readonly kind: "bad"; readonly outcome: Outcome };
@@ -134,17 +138,38 @@ function failuresOn(part: Part | undefined): readonly ReportedExit[] {
 }
 
 /**
- * The failure of a job that asks to be requeued at its time limit, but whose attempt ended with no new checkpoint: it
- * would repeat the same work for ever. Null in any other case.
+ * What follows an attempt that reaches its time limit, asks to be requeued, and leaves nothing new to resume from; null for any other.
+ * One that has written nothing would repeat itself for ever. Of any other, only a guess says so: that its files are logs, or half a save.
  */
-export function stalledAtTimeLimit(job: JobRecord, outcome: Outcome): Outcome | null {
-  if (outcome.kind !== "retry" || outcome.cause.kind !== "timeLimit" || hasAdvanced(job)) return null;
-  const isUnmarked = findNewerWeights(job.steps ?? [])?.attempt === job.attempts;
+export function stalledAtTimeLimit(
+  job: JobRecord,
+  { number, from }: Attempt,
+  outcome: Outcome,
+): Outcome | null {
+  if (!isAtTimeLimit(outcome) || hasAdvanced(job)) return null;
+  const { steps = [], history } = job;
+  const own = steps.filter(({ attempt }) => attempt === number);
+  const kept = own.findLast((step) => !isPassedOver(step));
+  // Appended results look like a log.
+  if ((kept?.savedBytes ?? 0) > (from?.savedBytes ?? 0)) return null;
+  const savedIn = steps.findLast(isProgress)?.attempt ?? 0;
+  const stalls = 1 + history.filter((past) => past.number > savedIn && isAtTimeLimit(past.outcome)).length;
+  const isUnmarked = findNewerWeights(steps)?.attempt === number;
   const cure =
     job.checkpointProblem ??
     (isUnmarked ? "mark its last save, or raise the limit" : "save more often, or raise the limit");
-  const reason = `${outcome.reason} with no new checkpoint, so the job is not requeued: ${cure}`;
+  const fact = `${outcome.reason} with no new checkpoint`;
+  if (own.length > 0 && stalls < STALLS_MAX)
+    return {
+      ...outcome,
+      reason: `${fact}; the job fails if that happens ${STALLS_MAX} times in a row: ${cure}`,
+    };
+  const reason = `${fact}${stalls > 1 ? ` ${stalls} times in a row` : ""}, so the job is not requeued: ${cure}`;
   return { kind: "fail", exitCode: OVERDUE_EXIT_CODE, reason };
+}
+
+function isAtTimeLimit(outcome: Outcome): outcome is Extract<Outcome, { readonly kind: "retry" }> {
+  return outcome.kind === "retry" && outcome.cause.kind === "timeLimit";
 }
 
 /** What follows the attempt if a node could not prepare its part. */

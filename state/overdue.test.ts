@@ -1,5 +1,7 @@
 import { expect, it } from "vitest";
 import type { JobId } from "../model/ids.ts";
+import type { CheckpointRecord } from "../model/job/checkpoint.ts";
+import { STALLS_MAX } from "./outcome.ts";
 import { runningJob, saveCheckpoint } from "./testing/checkpoint.fixture.ts";
 import { TestCluster } from "./testing/cluster.fixture.ts";
 
@@ -33,6 +35,53 @@ it("requeues a job for as long as each attempt makes a checkpoint, also in its g
   expect(state).toMatchObject({ kind: "failed", exitCode: 124 });
   expect(state).toHaveProperty("reason", expect.stringContaining("no new checkpoint"));
   expect(history.at(-1)?.resumedFromAt).toBe(savedAt);
+});
+
+const MINOR = { snapshot: { generation: 2, kind: "minor" }, savedBytes: 1_000 } as const;
+const PASSED_OVER = {
+  snapshot: { generation: 2, kind: "quiet" },
+  marking: "active",
+  hasNewWeights: true,
+} as const;
+
+/** After a first attempt with a save, each takes one snapshot and reaches its limit. Stops after 30 of them. */
+function runToLimits(labels: (nth: number) => Partial<CheckpointRecord>) {
+  const { cluster, job } = runningJob(requeues);
+  for (let nth = 0; nth < 30 && cluster.job(job).state.kind !== "failed"; nth++) {
+    if (nth > 0) cluster.run(job, "dev1");
+    const parts = [{ id: "a".repeat(64), bytes: 1_000, nodes: ["dev1", "dev2"] }];
+    const step = { name: String(nth), at: cluster.now, attempt: nth + 1, parts, savedBytes: 1_000 };
+    cluster.must({
+      kind: "noteCheckpoint",
+      at: cluster.now,
+      job,
+      step: { ...step, ...(nth > 0 && labels(nth)) },
+    });
+    reachLimit(cluster, job);
+    cluster.stop(job);
+  }
+  return cluster.job(job);
+}
+
+it("requeues a job for as long as it appends results, although they look like a log", () => {
+  const job = runToLimits((nth) => ({ ...MINOR, savedBytes: 1_000 + nth }));
+  expect(job).toMatchObject({ attempts: 30, state: { kind: "queued" } });
+});
+
+it("requeues a job whose work is passed over, with a warning", () => {
+  const job = runToLimits((nth) => (nth % STALLS_MAX === 0 ? {} : PASSED_OVER));
+  expect(job).toMatchObject({ attempts: 30, state: { kind: "queued" } });
+  expect(job.warnings?.at(-1)).toMatchObject({ kind: "newerSnapshot", attempt: 30 });
+});
+
+it.each([
+  ["changes only its logs", MINOR, "save more often"],
+  ["always goes back to the same save", PASSED_OVER, "mark its last save"],
+] as const)("does not requeue a job for ever that %s", (_, labels, cure) => {
+  const { attempts, state, history } = runToLimits(() => labels);
+  expect(history[1]?.outcome).toMatchObject({ kind: "retry", reason: expect.stringContaining(cure) });
+  expect(attempts).toBe(1 + STALLS_MAX);
+  expect(state).toMatchObject({ kind: "failed", exitCode: 124, reason: expect.stringContaining(cure) });
 });
 
 it("a cancel in the grace period ends the job, and an inherited checkpoint is not a new one", () => {

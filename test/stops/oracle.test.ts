@@ -101,9 +101,9 @@ it("on shared storage, a job that marks is told the files of a cut save", () => 
   expect(check(row, [16, 10], LOST)).toEqual(["not told"]);
 });
 
-it("a job fails at its time limit exactly if it has made no progress", () => {
+it("a job that has written weights is requeued at its time limit, even if they are passed over", () => {
   const row = { cause: "time limit" } as const;
   expect(check(row, [16, 16], { hasFailed: true })).toEqual(["wrong outcome"]);
-  expect(check({ ...row, ...KILLED }, [0, 0], LOST)).toContain("wrong outcome");
-  expect(check({ ...row, ...KILLED }, [0, 0], { ...LOST, hasFailed: true })).not.toContain("wrong outcome");
+  expect(check({ ...row, ...KILLED }, [0, 0], LOST)).not.toContain("wrong outcome");
+  expect(check({ ...row, ...KILLED }, [0, 0], { ...LOST, hasFailed: true })).toContain("wrong outcome");
 });

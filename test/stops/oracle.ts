@@ -161,18 +161,15 @@ function* checkWarnings(facts: Facts): Generator<Fault> {
     yield { kind: "not told", detail: `no warning has "${wanted.join('" and "')}"` };
 }
 
-/** A job fails at its time limit exactly if its next attempt would only repeat the last one. */
+/** A job fails at its first time limit exactly if it has written nothing. */
 function* checkOutcome(facts: Facts): Generator<Fault> {
-  const { row, stopped, loaded, hasFailed, finalState, reason } = facts;
+  const { row, newestWeights, hasFailed, finalState, reason } = facts;
   if (finalState !== "succeeded")
     yield { kind: "wrong outcome", detail: `the job is ${finalState} in the end` };
-  const hasAdvanced = loaded.some(({ weights }) => weights > (stopped[0]?.weights ?? 0));
-  const isRepeat = row.cause === "time limit" && !hasAdvanced;
-  // On shared storage, half a save has changed the weights, and is no progress all the same.
-  const mayFail =
-    isRepeat || (row.cause === "time limit" && row.storage === "shared storage" && isCut(facts));
-  if (hasFailed && !mayFail) yield { kind: "wrong outcome", detail: `the job failed at the stop: ${reason}` };
-  if (!hasFailed && isRepeat) yield { kind: "wrong outcome", detail: "it was requeued without any progress" };
+  const mustFail = row.cause === "time limit" && newestWeights === 0;
+  if (hasFailed && !mustFail)
+    yield { kind: "wrong outcome", detail: `the job failed at the stop: ${reason}` };
+  if (!hasFailed && mustFail) yield { kind: "wrong outcome", detail: "it was requeued without any progress" };
 }
 
 function isCut({ newestWeights, lastSave }: Facts): boolean {

@@ -15,7 +15,7 @@ import {
   INTERRUPTIONS_MAX,
   STEADY_RUN_MS,
 } from "../../../state/interruption.ts";
-import { LAUNCHES_MAX, REFUSALS_MAX } from "../../../state/outcome.ts";
+import { LAUNCHES_MAX, REFUSALS_MAX, STALLS_MAX } from "../../../state/outcome.ts";
 import { excusedMs } from "../../../state/pause.ts";
 import { hours, itStates, minutes, seconds } from "./stated.ts";
 
@@ -37,6 +37,7 @@ itStates("docs/reference/retries.md", [
   `or runs for ${minutes(STEADY_RUN_MS)}`,
   `on its nodes fails ${REFUSALS_MAX} times in a row`,
   `fails ${LAUNCHES_MAX} times in a row before any rank`,
+  `fails with exit code ${OVERDUE_EXIT_CODE} if that happens ${STALLS_MAX} times in a row`,
 ]);
 
 itStates("docs/operating/spot.md", [
