@@ -84,16 +84,28 @@ function withSnapshots() {
 it("keeps the checkpoint that was passed over, and the last one from which the job resumed well", () => {
   const { run, record } = withSnapshots();
   run({ a: "quiet", b: "quiet" });
-  expect(run({ config: "minor" }, 1)).toBe("b");
+  expect([run({}, 1), run({ config: "minor" }, 1)]).toEqual(["b", "b"]);
   expect(record()).toMatchObject({ failures: 0, state: { because: expect.stringContaining("half a save") } });
   expect(run({ c: "quiet", d: "quiet", e: "quiet" })).toBe("a");
   expect(record().steps?.map(({ name }) => name)).toEqual(["a", "b", "d", "e"]);
 });
 
+it("one failed start drops no guess, and uses no retry", () => {
+  const { run, record } = withSnapshots();
+  run({ a: "quiet", b: "quiet" });
+  expect([run({ rows: "minor" }, 1), run({ c: "quiet" }), run({}, 1), run({})]).toEqual([
+    "b",
+    "rows",
+    "c",
+    "c",
+  ]);
+  expect(record().failures).toBe(0);
+});
+
 it("rolls no work back for a bug in the program", () => {
   const { run, record } = withSnapshots();
   run({ a: "quiet", b: "quiet" });
-  expect([run({}, 1), run({}, 1)]).toEqual(["b", "a"]);
+  expect([run({}, 1), run({}, 1), run({}, 1)]).toEqual(["b", "b", "a"]);
   expect(record()).toMatchObject({
     state: { kind: "failed" },
     steps: [{ name: "a" }, { verdict: "cleared" }],
@@ -118,33 +130,43 @@ it("does not count a crash after a resume as an eviction", () => {
 });
 
 it.each([
-  { holds: "a marked save", kind: "marked", savedBytes: 100, startsOver: false },
-  { holds: "one large save", savedBytes: 50e9, startsOver: false },
-  { holds: "a small save that was read", savedBytes: 100, isRead: true, startsOver: false },
-  { holds: "a large save of unknown size", startsOver: false },
-  { holds: "only settings beside its logs", savedBytes: 100, startsOver: true },
-  { holds: "only logs", savedBytes: 0, isRead: true, startsOver: true },
+  { holds: "a marked save", kind: "marked", savedBytes: 100, startsOver: [false, false] },
+  { holds: "a promised save", declaredBy: "exit", savedBytes: 100, startsOver: [false, false] },
+  { holds: "one large save", savedBytes: 50e9, startsOver: [false, false] },
+  { holds: "a small save that was read", savedBytes: 100, isRead: true, startsOver: [false, false] },
+  { holds: "a large save of unknown size", startsOver: [false, false] },
+  { holds: "only settings beside its logs", savedBytes: 100, startsOver: [false, true] },
+  { holds: "only logs", savedBytes: 0, isRead: true, startsOver: [true, false] },
 ] as const)(
-  "after a failed resume from a directory with $holds, the job starts over: $startsOver",
-  ({ kind = "quiet", savedBytes, isRead, startsOver }) => {
+  "after each of two failed resumes from a directory with $holds, the job starts over: $startsOver",
+  ({ kind = "quiet", declaredBy, savedBytes, isRead, startsOver }) => {
     const cluster = new TestCluster();
     cluster.register("dev1");
-    const job = cluster.submit({ ...spec, resumeArgs: "--resume", maxRetries: 1 });
+    const job = cluster.submit({ ...spec, resumeArgs: "--resume", maxRetries: 2 });
     const note = (what: object) => cluster.must({ kind: "noteCheckpoint", at: cluster.now, job, ...what });
     cluster.run(job, "dev1");
     cluster.skip(20 * 3_600_000);
     const parts = [{ id: "a".repeat(64), bytes: 50e9, nodes: ["dev1"] }];
-    note({
-      step: { name: "a", at: cluster.now, attempt: 1, parts, savedBytes, snapshot: { generation: 2, kind } },
-    });
+    const step = {
+      name: "a",
+      at: cluster.now,
+      attempt: 1,
+      parts,
+      savedBytes,
+      snapshot: { generation: 2, kind },
+    };
+    note({ step: { ...step, ...(declaredBy && { declaredBy, declaredAt: step.at, onNotice: true }) } });
     cluster.stop(job);
     cluster.run(job, "dev1");
-    cluster.skip(240_000);
-    if (!isRead) note({ change: { kind: "unread", attempt: 2 } });
-    const exits = [{ command: "task-0", code: 1, endedBy: "itself", reason: null } as const];
-    cluster.must(cluster.report(job, "dev1", { kind: "stopped", exits }));
-    cluster.skip(400_000);
-    cluster.place(job, "dev1");
-    expect(activeAttempt(cluster.job(job))?.startsOver ?? false).toBe(startsOver);
+    const seen = [2, 3].map((number) => {
+      cluster.skip(240_000);
+      if (!isRead) note({ change: { kind: "unread", attempt: number } });
+      const exits = [{ command: "task-0", code: 1, endedBy: "itself", reason: null } as const];
+      cluster.must(cluster.report(job, "dev1", { kind: "stopped", exits }));
+      cluster.skip(400_000);
+      cluster.run(job, "dev1");
+      return activeAttempt(cluster.job(job))?.startsOver ?? false;
+    });
+    expect(seen).toEqual(startsOver);
   },
 );

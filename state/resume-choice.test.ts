@@ -108,13 +108,14 @@ it("the marks of another job do not count", () => {
   expect(findMarking(inheritedCheckpoints(cluster.state, spec).steps)).toBeUndefined();
 });
 
-it.each<[readonly Label[], string]>([
-  [[], "mark 1.1"],
-  [["unmarked"], "mark 1.2"],
-])("after a crash in an attempt with the snapshots %j, the job has %s", (labels, name) => {
-  const { cluster, id, chosen } = withSnapshots(["mark", "mark"], labels);
+it.each<[readonly (readonly Label[])[], string]>([
+  [[["mark", "mark"], []], "mark 1.2"],
+  [[["mark", "mark"], ["unmarked"]], "mark 1.2"],
+  [[["guess", "promised"], []], "promised 1.2"],
+])("after %j, a failed start is an ordinary failure, and the job keeps %s", (attempts, name) => {
+  const { cluster, id, chosen } = withSnapshots(...attempts);
   const exits = [{ command: "task-0", code: 1, endedBy: "itself", reason: null }] as const;
   for (const kind of ["exited", "stopped"] as const)
     cluster.must(cluster.report(id, "dev1", { kind, exits }));
-  expect(chosen()).toBe(name);
+  expect([cluster.job(id).state.kind, chosen()]).toEqual(["failed", name]);
 });

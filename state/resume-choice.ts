@@ -1,7 +1,7 @@
 /** The checkpoint from which a job resumes. The cause of its stop does not matter. */
 import { nodeId } from "../model/ids.ts";
 import type { Attempt, JobRecord, Outcome } from "../model/job/job.ts";
-import { isMarked, NO_SAVE_BYTES_MAX, type CheckpointRecord } from "../model/job/checkpoint.ts";
+import { NO_SAVE_BYTES_MAX, type CheckpointRecord } from "../model/job/checkpoint.ts";
 import { compareAges, isDeclared, isPassedOver } from "../model/job/declared-saves.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import type { StateView } from "./state-view.ts";
@@ -107,9 +107,9 @@ interface Fallback {
 }
 
 /**
- * A snapshot without a mark may hold half a save, or none. So a job that fails soon after it has resumed from one is tried once
- * from the checkpoint before, or without its resume arguments if none can hold a save. If that fails too, the cause is in the program,
- * and the newer checkpoint counts again. Null if the failure changes nothing.
+ * A guess may hold half a save, or none. So a job that twice fails soon after it has resumed from one is tried once from the checkpoint
+ * before, or without its resume arguments if none can hold a save. If that fails too, the cause is in the program, and the newer
+ * checkpoint counts again. Null for an ordinary failure, as any is after a resume from a declared save.
  *
  * @param outcome of an attempt in which a command has failed by itself
  */
@@ -128,13 +128,22 @@ export function afterFailedResume(
     reason: `${outcome.reason}; ${why}`,
   });
   const earlier = (job.steps ?? []).filter((step) => step.attempt !== attempt.number);
-  if (ranMs <= LOAD_MS_MAX && mayHoldNoSave(job, attempt, earlier))
+  const tryAgain = (steps: readonly CheckpointRecord[], guess: CheckpointRecord): Fallback => ({
+    steps: withVerdict(steps, guess, "suspect"),
+    outcome: retry(
+      `the checkpoint of ${formatInstant(guess.at)} is no declared save, and may be the cause, so the job is tried once more from it`,
+    ),
+  });
+  if (ranMs <= LOAD_MS_MAX && mayHoldNoSave(job, attempt, earlier)) {
+    const mayDropWork = earlier.some((step) => measureSave(step) > 0);
+    if (mayDropWork && from.verdict === undefined) return tryAgain(earlier, from);
     return {
       steps: withUnused(withVerdict(earlier, from, "noSave"), attempt),
       outcome: retry(
         `the checkpoint may hold no save yet, so the job is tried once without its resume arguments; the checkpoint is kept as ${job.id}@${attempt.number}`,
       ),
     };
+  }
   // An attempt that has written weights has loaded its checkpoint, even if those are passed over.
   if (hasAdvanced(job) || findNewerWeights(job.steps ?? [])?.attempt === attempt.number) return null;
   if (from.verdict === "noSave") return { steps: withVerdict(earlier, from, "cleared"), outcome };
@@ -147,9 +156,9 @@ export function afterFailedResume(
   const newest = saves.at(-1);
   if (newest?.verdict === "skipped") return { steps: withVerdict(kept, newest, "cleared"), outcome };
   const older = saves.at(-2);
-  const isUnmarked = newest?.snapshot?.kind === "quiet" || newest?.snapshot?.kind === "forced";
-  const isSuspect = isUnmarked && newest.verdict === undefined && from.at >= newest.at;
+  const isSuspect = newest?.snapshot !== undefined && isUnprovenGuess(newest) && from.at >= newest.at;
   if (!isSuspect || older === undefined || older.verdict === "skipped" || ranMs > LOAD_MS_MAX) return null;
+  if (newest.verdict === undefined) return tryAgain(job.steps ?? [], newest);
   return {
     steps: withVerdict(kept, newest, "skipped"),
     outcome: retry(
@@ -157,6 +166,10 @@ export function afterFailedResume(
         `once from that of ${formatInstant(older.at)}; the newer one is kept`,
     ),
   };
+}
+
+function isUnprovenGuess(step: CheckpointRecord): boolean {
+  return !isDeclared(step) && (step.verdict === undefined || step.verdict === "suspect");
 }
 
 /** @param earlier the checkpoints from before the attempt */
@@ -168,16 +181,19 @@ function mayHoldNoSave(
   const { resumeArgs, toolkit } = job.spec;
   const wasTold = resumeArgs !== undefined || JSON.stringify(toolkit).includes("GPUMESH_RESUMED");
   // A user who has asked for another job's checkpoint does not want a start from scratch.
-  if (!wasTold || from === undefined || from.verdict !== undefined || from.attempt === 0) return false;
+  if (!wasTold || from === undefined || !isUnprovenGuess(from) || from.attempt === 0) return false;
   const isUnread = earlier.some(({ unusedBy }) => unusedBy?.includes(number));
   return earlier.every((step) => cannotHoldSave(step, isUnread));
 }
 
 /** It has only logs and uploaded files, or besides those a few small files that the program has not looked at. */
 function cannotHoldSave(step: CheckpointRecord, isUnread: boolean): boolean {
-  const { verdict, unusedBy, parts, savedBytes } = step;
-  if (isMarked(step) || (verdict === "resumed" && unusedBy === undefined)) return false;
-  // The size of a directory on shared storage is unknown.
-  const bytes = savedBytes ?? parts[0]?.bytes ?? Infinity;
+  if (isDeclared(step) || (step.verdict === "resumed" && step.unusedBy === undefined)) return false;
+  const bytes = measureSave(step);
   return bytes === 0 || (isUnread && bytes < NO_SAVE_BYTES_MAX);
+}
+
+/** The size of a directory on shared storage is unknown. */
+function measureSave({ savedBytes, parts }: CheckpointRecord): number {
+  return savedBytes ?? parts[0]?.bytes ?? Infinity;
 }

@@ -84,10 +84,10 @@ export interface CheckpointRecord {
   /** For nodes with separate directories. */
   readonly gang?: GangWrites;
   /**
-   * `resumed`: an attempt has gone on from it. `skipped`: one has failed on it, so the job uses an older one. `cleared`: it has
-   * failed on that too. `noSave`: one has failed on it and there is no older one, so the job goes without its resume arguments.
+   * `resumed`: an attempt has gone on from it. `suspect`: one has failed on it. `skipped`: two have, so the job uses an older one.
+   * `cleared`: it has failed on that too. `noSave`: there is no older one, so the job goes without its resume arguments.
    */
-  readonly verdict?: "resumed" | "skipped" | "cleared" | "noSave";
+  readonly verdict?: "resumed" | "suspect" | "skipped" | "cleared" | "noSave";
   /** The attempts that have restored it and not used it. It is kept, so that the user can go back to it. */
   readonly unusedBy?: readonly number[];
 }
@@ -146,7 +146,7 @@ export const checkpointRecord: z.ZodType<CheckpointRecord> = z.object({
 export const checkpointLabel = z.object({ job: z.int().min(1), step: checkpointRecord });
 export type CheckpointLabel = z.infer<typeof checkpointLabel>;
 
-/** A named mark gives a `quiet` snapshot with `declaredAt`, so that a failed start still falls back to an older one. */
+/** A named mark gives a `quiet` snapshot with `declaredAt`. */
 export function isMarked({ snapshot, declaredAt, declaredBy, onNotice }: CheckpointRecord): boolean {
   if (declaredBy !== undefined) return declaredBy === "mark";
   return snapshot?.kind === "marked" || (declaredAt !== undefined && onNotice !== true);

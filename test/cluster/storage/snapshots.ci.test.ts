@@ -143,8 +143,8 @@ it("tries the older checkpoint once if the newest holds half a save, and says so
   await untilBytes(id, 2);
   release(id, "end");
   const { attempts } = await mesh.succeeded(id);
-  expect(attempts).toHaveLength(3);
-  expect(JSON.stringify(attempts[1])).toContain("may hold half a save");
+  expect(attempts).toHaveLength(4);
+  expect(JSON.stringify(attempts[2])).toContain("may hold half a save");
 });
 
 it("freezes a gang whose memory maps never rest, and finds both nodes at one instant", async () => {
@@ -189,6 +189,7 @@ it("starts without its resume arguments if only the settings were saved, and kee
   const { attempts } = await mesh.succeeded(await submit(script, { maxRetries: 1 }));
   expect(attempts.map(({ reason }) => reason.includes("without its resume arguments"))).toEqual([
     false,
+    false,
     true,
     false,
   ]);
@@ -196,7 +197,7 @@ it("starts without its resume arguments if only the settings were saved, and kee
     globSync(`${mesh.dir}/*/setups/*/compile-cache/triton/n`)
       .map((path) => readFileSync(path, "utf8"))
       .join(""),
-  ).toBe("\n\n\n");
+  ).toBe("\n\n\n\n");
 });
 
 it("warns of saves beside the directory, and spares a saver's helper at SIGTERM", async () => {
