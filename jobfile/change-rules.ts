@@ -1,7 +1,7 @@
 import type { Fault } from "../model/fault.ts";
+import { isBatchScript } from "../model/job/batch-script.ts";
 import { describeCommand, OPTIONAL_DIRECTORY } from "../model/job/describe-command.ts";
 import type { JobSpec } from "../model/job/job.ts";
-import { BATCH_COMMAND } from "../model/job/no-requeue.ts";
 import { PROCESS_COUNTS } from "./alternatives.ts";
 
 /** These come with keys from the submitter's shell, or decide what the job is and which files it has. */
@@ -60,10 +60,6 @@ export function needsSubmit(path: string, found: string): Fault {
 
 export function differs(one: JobSpec, other: JobSpec, name: keyof JobSpec): boolean {
   return JSON.stringify(one[name]) !== JSON.stringify(other[name]);
-}
-
-export function isBatchScript({ toolkit }: JobSpec): boolean {
-  return BATCH_COMMAND.test(describeCommand(toolkit));
 }
 
 const PATHS: Partial<Record<keyof JobSpec, string>> = {

@@ -275,6 +275,8 @@ export const partReport = z.discriminatedUnion("kind", [
     survey,
     outage: z.enum(["engine", "registry", "code", "storage", "pool"]).exactOptional(),
     blame: z.enum(IMAGE_BLAMES).exactOptional(),
+    /** Any node would refuse the part again, so the job fails at once. */
+    isFinal: z.literal(true).exactOptional(),
     /** Its disk lacks the space for the part's copies, which need this much. With `outage`, other jobs will free it. */
     neededBytes: count.exactOptional(),
   }),

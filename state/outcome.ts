@@ -173,9 +173,15 @@ function isAtTimeLimit(outcome: Outcome): outcome is Extract<Outcome, { readonly
 }
 
 /** What follows the attempt if a node could not prepare its part. */
-export function refusedPreparation(job: JobRecord, at: number, node: NodeId, reason: string): Outcome {
+export function refusedPreparation(
+  job: JobRecord,
+  at: number,
+  node: NodeId,
+  reason: string,
+  isFinal = false,
+): Outcome {
   const text = `${node}: ${reason}`;
-  if (job.refusals + 1 >= REFUSALS_MAX)
+  if (isFinal || job.refusals + 1 >= REFUSALS_MAX)
     return { kind: "fail", exitCode: INFRASTRUCTURE_EXIT_CODE, reason: text };
   const outcome = interrupted(job, at, text);
   return outcome.kind === "retry" ? { ...outcome, node } : outcome;

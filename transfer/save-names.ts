@@ -32,6 +32,15 @@ export function mayBeSave(path: string): boolean {
   return WEIGHTS.test(path) || !(isKnownLog(path) || isNamedAsLog(hasRows ? path : basename(path)));
 }
 
+/** Narrower than `WEIGHTS`, whose other endings are also those of data sets. */
+const SAVE =
+  /\.(?:ckpt|pth?|pth\.tar|safetensors|distcp|keras)$|(?:step|epoch|iter|checkpoint|ckpt)[-_=]?\d/i;
+
+/** Whether the name alone says that a program may resume from the file. */
+export function isNamedAsSave(path: string): boolean {
+  return SAVE.test(path) && mayBeSave(path) && !RESULT.test(path) && !BYPRODUCT.test(path);
+}
+
 /** The pattern for all paths that differ from this one only in their numbers. */
 export function toSeries(path: string): string {
   return path.replaceAll(/(?<!\.h)\d+/g, "*");

@@ -2,6 +2,7 @@ import type { Fault } from "../../model/fault.ts";
 import type { JobId } from "../../model/ids.ts";
 import { countIndexes } from "../../model/index-set.ts";
 import type { ArrayShape, JobSpec } from "../../model/job/job.ts";
+import { adviseOtherDirectory, locateSaves, refusesSavesOf } from "../../model/job/input-saves.ts";
 import type { Sweep } from "../../model/job/sweep.ts";
 import { bestTrial } from "../../model/job/trial-ranking.ts";
 import { mayHaveMaskedValues } from "../../model/secrets/masked-values.ts";
@@ -37,6 +38,32 @@ export function inputFaults(view: StateView, inputs: readonly Input[], user: str
           (input.mayGoUnscreened ? secretFault(view, input.id, input.sample, user) : null))
         : filesFault(input.spec.name, input);
     return fault === null ? [] : { path: `inputsFrom[${nth}]`, ...fault };
+  });
+}
+
+/** A fault for each job of `inputsFrom` whose checkpoint directory would arrive in that of this job. Nodes check all other inputs. */
+export function inputSaveFaults(
+  view: StateView,
+  inputs: readonly Input[],
+  spec: JobSpec,
+  user: string,
+): readonly Fault[] {
+  return inputs.flatMap((input, nth) => {
+    const id = "id" in input ? input.id : undefined;
+    const source = "id" in input ? (input.sample ?? view.array(input.id)?.spec) : input.spec;
+    const place = source && refusesSavesOf(spec, id) ? locateSaves(spec, source) : null;
+    if (!source || !place) return [];
+    const isOwnJob = id !== undefined && view.job(id)?.submittedBy === user;
+    const mayResume =
+      place === "same" && isOwnJob && (spec.trial ?? spec.resumes ?? spec.resumeBucket) === undefined;
+    const resume = mayResume
+      ? `. To continue job ${id} itself once it has ended, in a single job: --resume-from ${id}`
+      : "";
+    return {
+      path: `inputsFrom[${nth}]`,
+      found: `job ${id ?? source.name}, whose saves in ${source.checkpoint?.path} would land in this job's checkpoint directory`,
+      allowed: `another checkpoint directory, because a restart could load those saves; ${adviseOtherDirectory(spec)}${resume}`,
+    };
   });
 }
 

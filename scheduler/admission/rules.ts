@@ -15,7 +15,7 @@ import { exporterFaults, identityFaults } from "../../state/files/exports.ts";
 import { listWithheld } from "../../state/secret-access.ts";
 import type { StateView } from "../../state/state-view.ts";
 import type { Demands } from "./demands.ts";
-import { inputFaults, type Input } from "./input-faults.ts";
+import { inputFaults, inputSaveFaults, type Input } from "./input-faults.ts";
 import { listForeign, thingsOf } from "./workspaces.ts";
 
 /** A job in its final form, with all that the rules may read. */
@@ -51,7 +51,10 @@ export const RIGHTS = {
 
 /** Each gives the faults that keep the job from running. */
 export const RULES = {
-  inputs: ({ view, inputs, submittedBy }) => inputFaults(view, inputs, submittedBy),
+  inputs: ({ view, inputs, spec, submittedBy }) => [
+    ...inputFaults(view, inputs, submittedBy),
+    ...inputSaveFaults(view, inputs, spec, submittedBy),
+  ],
   deadline: ({ spec, now }) => deadlineFaults(spec, now),
   timeLimit: ({ view, spec }) => timeLimitFaults(view.mesh, spec),
   priority: ({ view, spec, isPriorityGranted }) => (isPriorityGranted ? [] : priorityFaults(view.mesh, spec)),

@@ -241,7 +241,7 @@ function withMark(job: JobRecord, at: number, unsavedFrom?: number): JobRecord {
 /** Nothing was started on the node, so its part is gone at once. */
 function takeRefused(context: Context, report: Report<"refused">): ApplyResult {
   const { state, current, part, at } = context;
-  const { kind: _, reason, outage, blame, neededBytes, ...network } = report;
+  const { kind: _, reason, outage, blame, neededBytes, isFinal, ...network } = report;
   if (part.progress.kind === "exited" || part.progress.kind === "stopped") return APPLIED;
   const lacksSpace = neededBytes !== undefined;
   const job = lacksSpace
@@ -264,7 +264,7 @@ function takeRefused(context: Context, report: Report<"refused">): ApplyResult {
     settle(state, job, terminating(current, attempt, outcome), at);
   } else {
     const blamed = attempt.parts[cutOffPart(network.survey) ?? -1] ?? part;
-    const outcome = { ...refusedPreparation(job, at, blamed.node, reason), ...(blame && { blame }) };
+    const outcome = { ...refusedPreparation(job, at, blamed.node, reason, isFinal), ...(blame && { blame }) };
     settle(state, { ...job, refusals: job.refusals + 1 }, terminating(current, attempt, outcome), at);
   }
   return APPLIED;

@@ -175,6 +175,40 @@ it("takes inputs only from a sweep that has a metric", async () => {
   expect(await mesh.submit("after: [1]\ninputsFrom: [2]\n")).toEqual({ jobId: 3, faults: [] });
 });
 
+const BATCH = `command: 'exec "/lib/slurm/batch" -- job.sh'`;
+
+it.each([
+  ["checkpoint: out", "checkpoint: ./out/", "refused, or --resume-from"],
+  ["checkpoint: .", "checkpoint: .", "refused, or --resume-from"],
+  ["checkpoint: out, array: 0-1", "checkpoint: out", "refused"],
+  ["checkpoint: out/sft", "checkpoint: out", "refused"],
+  ["checkpoint: out", "checkpoint: .", "refused"],
+  ["checkpoint: out/sft", "checkpoint: out/dpo", "queued"],
+  ["checkpoint: out2", "checkpoint: out", "queued"],
+  ["checkpoint: out", "checkpoint: out/dpo", "queued"],
+  ["checkpoint: out/$GPUMESH_JOB_ID", "checkpoint: out/$GPUMESH_JOB_ID", "queued"],
+  ["checkpoint: out", "name: eval", "queued"],
+  ["name: prepare", "checkpoint: out", "queued"],
+  [`checkpoint: ., ${BATCH}`, `checkpoint: ., ${BATCH}`, "queued"],
+  ["checkpoint: out", `checkpoint: ., ${BATCH}`, "queued"],
+])("with the inputs of a job with %s, one with %s is %s", async (source, reader, verdict) => {
+  const mesh = await startMesh();
+  const submit = (file: string) =>
+    mesh.submit(
+      "",
+      jobRequest(
+        `request-of-${file === source ? "source" : "reader"}`,
+        `{${file.includes(BATCH) ? "" : "command: x, "}${file}}`,
+      ),
+    );
+  expect(await submit(source)).toMatchObject({ jobId: 1 });
+  const { faults: [fault] = [] } = await submit(`${reader}, inputsFrom: [1]`);
+  const resume = fault?.allowed?.includes("--resume-from 1") ? ", or --resume-from" : "";
+  expect(
+    fault ? `${fault.found?.includes("whose saves") ? "refused" : fault.found}${resume}` : "queued",
+  ).toBe(verdict);
+});
+
 it("queues a pipeline once, with its sources first and its inputs in the order of the file", async () => {
   const mesh = await startMesh();
   await mesh.submit();
@@ -193,6 +227,11 @@ it.each([
   ["after[1]: c", "name: a", "after: [a, c]"],
   ["inputsFrom[0]: job a, which runs in place", "name: a, workingDirectory: /a", "inputsFrom: [a]"],
   ["inputsFrom: a job that runs in place", "name: a", "inputsFrom: [a], workingDirectory: /a"],
+  [
+    "inputsFrom[0]: job a, whose saves in out",
+    "name: a, checkpoint: out",
+    "inputsFrom: [a], checkpoint: out",
+  ],
   ["nodeCount", "after: [a]", "name: a, nodeCount: 0"],
   ["nodeCount", "name: a", "after: [a], nodeCount: 9"],
 ])("queues no job of a pipeline with the fault %s", async (fault, ...files) => {

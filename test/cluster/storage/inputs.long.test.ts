@@ -107,9 +107,9 @@ it("a download keeps to one checkpoint while the job replaces it", async () => {
 });
 
 it("restored checkpoint files win over inputs, and are passed on", async () => {
-  const base = await submit("mkdir out; echo input >out/model.pt");
+  const base = await submit("mkdir out; echo input >out/state");
   const fail = join(mesh.dir, "fail");
-  const first = `echo tuned >out/model.pt; touch $GPUMESH_CHECKPOINT_MARK; until [ -e ${fail} ]; do sleep 0.1; done; exit 1`;
+  const first = `echo tuned >out/state; touch $GPUMESH_CHECKPOINT_MARK; until [ -e ${fail} ]; do sleep 0.1; done; exit 1`;
   const tune = await submit(`[ -e ${fail} ] || { ${first}; }`, {
     inputsFrom: [base],
     checkpoint: "out",
@@ -124,7 +124,7 @@ it("restored checkpoint files win over inputs, and are passed on", async () => {
     "it has a checkpoint",
   );
   writeFileSync(fail, "");
-  const evaluate = await submit("cat out/model.pt", { inputsFrom: [tune] });
+  const evaluate = await submit("cat out/state", { inputsFrom: [tune] });
   await mesh.succeeded(evaluate);
   expect(await mesh.log(evaluate)).toBe("tuned\n");
 });

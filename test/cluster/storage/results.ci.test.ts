@@ -16,6 +16,28 @@ afterAll(() => mesh?.stop());
 const gpumesh = (...words: readonly string[]) =>
   promisify(execFile)(process.execPath, [cliProgram, ...words]);
 
+it("inputs never bring another job's saves into the checkpoint directory, and each advice works", async () => {
+  const stage = (more: object) => mesh.submit({ slotsPerNode: 1, command: "cat out/*/*", ...more });
+  const save = "mkdir -p out/checkpoint-9 && echo sft >out/checkpoint-9/state";
+  const [named, unnamed] = [
+    await stage({ command: save, checkpoint: "out" }),
+    await stage({ command: save }),
+  ];
+  await mesh.succeeded(named);
+  await expect(stage({ inputsFrom: [named], checkpoint: "out" })).rejects.toThrow(`--resume-from ${named}`);
+  const late = await mesh.inState(await stage({ inputsFrom: [unnamed], checkpoint: "out" }), "failed");
+  expect(late.reason).toMatch(/put checkpoint-9\/state into .* --checkpoint stage2$/);
+  expect(late.attempts).toHaveLength(1);
+  for (const advised of [
+    { inputsFrom: [named], checkpoint: "stage2" },
+    { inputsFrom: [named], checkpoint: "out", resumeFrom: named },
+  ]) {
+    const id = await stage(advised);
+    await mesh.succeeded(id);
+    expect(await mesh.log(id)).toBe("sft\n");
+  }
+});
+
 it("files in ./tmp and ./shared are results and inputs, and those in TMPDIR are not", async () => {
   const write = "mkdir -p tmp shared && echo a >>tmp/model && echo b >>shared/x && touch $TMPDIR/key";
   // The first job starts in the attempt's folder, and the second in a folder like that of uploaded code.

@@ -2,6 +2,10 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { CODE_FOLDER_NAME } from "../../../../launch/layout.ts";
 import { hasCodeFolder } from "../../../../model/job/code-folder.ts";
+import { adviseOtherDirectory, refusesSavesOf } from "../../../../model/job/input-saves.ts";
+import type { JobId } from "../../../../model/ids.ts";
+import type { AssignedEntry } from "../../ledger.ts";
+import { findInputSave } from "../../staging/find-input-save.ts";
 import { INPUTS_MARK, isCodeLinked, unpackedMark } from "../../output/job-files.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
@@ -13,10 +17,11 @@ const IN_PLACE =
   "inputs need an uploaded working directory, but the job runs in place: submit it without a working directory";
 
 /** Lays the results of other jobs over the working directory. */
-export function inputsOf(
-  { storage }: Pick<PartContext, "storage">,
-  { handle, setup: { user } }: PartPlan,
-): PreparationHook {
+export function inputsOf({ storage }: Pick<PartContext, "storage">, plan: PartPlan): PreparationHook {
+  const {
+    handle,
+    setup: { user },
+  } = plan;
   let activity: string | null = null;
   return {
     begin: async (entry, signal) => {
@@ -35,10 +40,25 @@ export function inputsOf(
           .bringInput({ part: handle.id, input, reader: entry.job, folder, user, onBytes, warn }, signal)
           .finally(() => (activity = null));
         if (brought.kind === "refused") return brought;
+        const reason = await whyInputHasSaves(entry, input.job, plan);
+        if (reason !== null) return { kind: "refused", reason, isFinal: true };
       }
       // Under a newer mark, the inputs do not count as the job's own results.
       return readyUnless(await runScript(`touch "$1" "$2"`, [unpackedMark(folder), done], user));
     },
     activity: () => activity,
   };
+}
+
+/** Null if the input has put no save into the checkpoint directory. A job that has a checkpoint of its own is past this check. */
+async function whyInputHasSaves(
+  { spec, attempt: { from } }: AssignedEntry,
+  source: JobId,
+  { handle, checkpointDir: path, setup: { user } }: PartPlan,
+): Promise<string | null> {
+  if (path === null || !refusesSavesOf(spec, source) || (from !== undefined && from.attempt > 0)) return null;
+  const newerThan = unpackedMark(join(handle.dir, CODE_FOLDER_NAME));
+  const save = await findInputSave({ path, newerThan, checkpointMark: spec.checkpointMark, user });
+  if (save === null) return null;
+  return `the inputs from job ${source} put ${save} into the checkpoint directory ${spec.checkpoint?.path}, so a restart could load it as this job's own save; ${adviseOtherDirectory(spec)}`;
 }
