@@ -15,6 +15,7 @@ class Directory {
   /** For each mark, the file that was written last before it took effect. */
   readonly marked = new Map<number, string>();
   pids: readonly number[] = [];
+  logs: readonly string[] = [];
   now = 1e6;
   #last = "";
 
@@ -42,7 +43,7 @@ class Directory {
 
   #look(): void {
     this.now += LOOK_MS;
-    this.marks.take(new Map(this.entries), this.now, this.pids);
+    this.marks.take(new Map(this.entries), this.now, this.pids, (path) => this.logs.includes(path));
     const { matchedAt, followedAt, isPassed, quietMs, quietMsNeeded } = this.marks.observe();
     const isAtMark = matchedAt > 0 && !isPassed && quietMs >= quietMsNeeded;
     const stamp = Math.max(matchedAt, followedAt);
@@ -148,6 +149,16 @@ it("rows that are appended after the mark are no status", () => {
     directory.play(size === 3 ? "eta last.pt 1" : "eta 1");
   }
   expect(directory.marks).toMatchObject({ grownPath: "rows.csv", statusPaths: ["eta"] });
+});
+
+it("a log of any name and size does not hold up a mark", () => {
+  const directory = new Directory("last.pt");
+  directory.logs = ["metrics.json"];
+  for (const second of [1, 2, 3, 4, 5, 6, 7, 8]) {
+    directory.write("metrics.json", 2e6 + second);
+    directory.play(second === 4 ? "last.pt 1" : "1");
+  }
+  expect(directory.marked.size).toBe(1);
 });
 
 it("warns of a pattern without a match once the job has saved, and names likely files", () => {

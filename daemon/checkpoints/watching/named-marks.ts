@@ -130,8 +130,9 @@ export class NamedMarks {
    *
    * @param now ms by a monotonic clock
    * @param pids the job's processes on this node
+   * @param isLog by the way in which the file is written
    */
-  take(listing: Listing, now: number, pids: readonly number[]): boolean {
+  take(listing: Listing, now: number, pids: readonly number[], isLog?: (path: string) => boolean): boolean {
     const before =
       this.#listing ?? new Map([...listing].filter(([, { ctimeMs }]) => ctimeMs < this.#sinceMs));
     const wasAway = now - this.#listedAt > QUIET_MS;
@@ -139,7 +140,7 @@ export class NamedMarks {
     this.#listedAt = now;
     if (listing !== before) {
       for (const path of before.keys()) if (!listing.has(path)) this.#noteDeleted(path);
-      for (const entry of listing.values()) this.#noteIfChanged(entry, before.get(entry.path));
+      for (const entry of listing.values()) this.#noteIfChanged(entry, before.get(entry.path), isLog);
     }
     const writes = this.#takeFinished(listing, pids);
 
@@ -196,13 +197,13 @@ export class NamedMarks {
     this.#isPassed ||= path === this.#match?.path || this.#order.leadsMarkedSave(path);
   }
 
-  #noteIfChanged(entry: Listed, old: Listed | undefined): void {
+  #noteIfChanged(entry: Listed, old: Listed | undefined, isLog?: (path: string) => boolean): void {
     const { path, kind, size, mtimeMs } = entry;
     // A new hard link or mode changes only the ctime, and is no write.
     const isSame =
       old?.kind === kind && (kind === "folder" || (old.size === size && old.mtimeMs === mtimeMs));
     if (isSame || isByproduct(path, this.#pattern)) return;
-    this.#countEdit(entry, size - (old?.size ?? -1));
+    this.#countEdit(entry, size - (old?.size ?? -1), TABLE.test(path) || isLog?.(path) === true);
     if (this.isBusy(path)) {
       this.#followers.delete(toSeries(path));
       this.#delaysMs.delete(toSeries(path));
@@ -215,9 +216,9 @@ export class NamedMarks {
     if (!this.#open.has(path)) this.#open.set(path, { old, pids: [] });
   }
 
-  #countEdit(entry: Listed, addedBytes: number): void {
+  #countEdit(entry: Listed, addedBytes: number, hasRows: boolean): void {
     const { path, kind, size } = entry;
-    const isSmall = size < NO_SAVE_BYTES_MAX || (addedBytes > 0 && TABLE.test(path));
+    const isSmall = size < NO_SAVE_BYTES_MAX || (addedBytes > 0 && hasRows);
     const { count = 0, hasOnlyGrown = true } = this.#edits.get(path) ?? {};
     if (kind !== "file" || !isSmall || WEIGHTS.test(path) || this.#isNamed(entry)) this.#edits.delete(path);
     else this.#edits.set(path, { count: count + 1, hasOnlyGrown: hasOnlyGrown && addedBytes > 0 });
