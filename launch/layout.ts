@@ -35,6 +35,8 @@ export interface Layout {
 export const CHECKPOINT_MARK_NAME = "checkpointed";
 /** A job may touch it before it saves, so that the mesh knows how long that takes. */
 export const SAVE_BEGIN_NAME = `${CHECKPOINT_MARK_NAME}.begin`;
+/** Has what the node has learned from the attempt's marks, for a restarted daemon. */
+export const LAST_SAVE_NAME = `${CHECKPOINT_MARK_NAME}.names`;
 /** Exists if the attempt resumes from shared storage, or from a named mark. It then has the path of the marked file. */
 export const RESUMED_FILE_NAME = "resumed";
 export const STOP_FILE_NAME = "stop-at";

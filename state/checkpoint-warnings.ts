@@ -39,9 +39,9 @@ function describeLapse({ spec: { checkpointMark }, steps }: JobRecord): string {
   if (findMarking(steps) !== "lapsed") return "";
   const cure =
     checkpointMark === undefined
-      ? "touch $GPUMESH_CHECKPOINT_MARK after each save"
+      ? "touch $GPUMESH_CHECKPOINT_MARK after each save, and leave that save's files alone for some seconds"
       : `--checkpoint-mark ${shellWord(checkpointMark)} must match the last file of each save`;
-  return `the job's marks have lapsed, because two saves in a row had none. Until its next mark, it resumes from its newest snapshot of a quiet directory, which may hold half a save: ${cure}`;
+  return `the job's marks have lapsed, because two saves in a row had none, or were changed before their snapshot. Until its next mark, it resumes from its newest snapshot, which may hold half a save: ${cure}`;
 }
 
 /** A job that saves at SIGTERM leaves no such lines when it is preempted. */

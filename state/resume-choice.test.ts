@@ -54,7 +54,7 @@ it.each<[readonly Label[][], string | undefined]>([
   [[["mark", "unmarked", "unmarked", "logs"]], "mark 1.1"],
   [[["mark"], ["unmarked"], ["unmarked"]], "mark 1.1"],
   [[["mark", "promised"], ["unmarked"]], "promised 1.2"],
-  [[["mark", "unmarked", "lapsed", "cut"]], "lapsed 1.3"],
+  [[["mark", "unmarked", "lapsed", "cut"]], "cut 1.4"],
   [[["mark", "lapsed", "mark", "unmarked"]], "mark 1.3"],
   [[["unmarked"]], undefined],
 ])("after %j, a job and one that resumes from it begin with %s", (attempts, name) => {

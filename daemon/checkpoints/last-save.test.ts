@@ -22,6 +22,12 @@ it.each<[string, string | null, NodeEnd[]]>([
   ["the other was killed before it wrote", null, [saved, { ...idle, savers: "killed" }]],
   ["the code is unknown", null, [{ ...saved, savers: "unknown" }]],
   ["the code is 143", null, [{ ...saved, savers: "terminated" }]],
+  [
+    "so, but all files of the last save are new",
+    "exit",
+    [{ ...saved, savers: "unknown", hasSavedAgain: true }],
+  ],
+  ["they are, but a saver has failed", null, [{ ...saved, savers: "failed", hasSavedAgain: true }]],
   ["it has saved during onPreempt", "exit", [early, { ...idle, savers: "unknown" }]],
   ["it has crashed during onPreempt", null, [{ ...early, savers: "failed", ending: "failed" }]],
   ["the mark file has declared an earlier state", null, [marked, saved]],

@@ -15,6 +15,8 @@ export interface NodeEnd {
   readonly quietBeforeSigtermMs: number;
   /** What a job with `savesOnNotice` did after the order to stop. */
   readonly onNotice: "marked" | "written" | "written after mark" | "";
+  /** As in `LastWrites`. */
+  readonly hasSavedAgain?: boolean;
   /** Of its mark file; 0 for none. */
   readonly markedAt: number;
   /** `succeeded`: the ranks have exited with 0 by themselves. `failed`: one has ended by itself, and not all with 0. */
@@ -30,7 +32,7 @@ export interface LastMatch {
 
 export function describeEnd(
   { spec, exits, notice, savers = "killed" }: Pick<AssignedEntry, "spec" | "exits" | "notice" | "savers">,
-  { anyAt, ofSaveAt }: LastWrites,
+  { anyAt, ofSaveAt, hasSavedAgain = false }: LastWrites,
   markedAt: number,
 ): NodeEnd {
   const { at = Infinity, sigtermAt = at } = notice ?? {};
@@ -40,10 +42,10 @@ export function describeEnd(
     notice === undefined ? -1 : Math.min(sigtermAt - anyAt, isAwaited ? 1 : Infinity);
   // The mark may be that of a periodic save. After `onPreempt`, the signal may have come inside the next one.
   const isAtSigterm = savers === "exited" && !isAwaited && isAfterNotice(ofSaveAt, sigtermAt);
-  const hasSavedAgain =
+  const hasWrittenSinceMark =
     ofSaveAt > markedAt && (isAtSigterm || quietBeforeSigtermMs >= QUIET_BEFORE_SIGTERM_MS);
   const act = isAfterNotice(markedAt, at)
-    ? hasSavedAgain
+    ? hasWrittenSinceMark
       ? "written after mark"
       : "marked"
     : isAfterNotice(ofSaveAt, at)
@@ -56,6 +58,7 @@ export function describeEnd(
     savers: isAwaited && savers === "exited" && !hasEnded ? "unknown" : savers,
     quietBeforeSigtermMs,
     onNotice: declaresSaveOnNotice(spec) ? act : "",
+    hasSavedAgain,
     markedAt,
     ending: hasEnded ? (hasSucceeded ? "succeeded" : "failed") : "stopped",
   };
@@ -80,7 +83,9 @@ export function checkLastSave(nodes: readonly NodeEnd[], match: LastMatch | null
     : acts.has("written") && !acts.has("marked");
   // Only `onPreempt` leaves the time for a save before SIGTERM.
   const wasDoneAtSigterm = nodes.every((node) => isQuietSinceSigterm(node) && node.ending !== "failed");
-  return hasSaved && (wasDoneAtSigterm || nodes.every(hasLeftNoHalfSave)) ? "exit" : null;
+  const isWhole = (node: NodeEnd): boolean =>
+    hasLeftNoHalfSave(node) || (mayHaveSaved(node.savers) && node.hasSavedAgain === true);
+  return hasSaved && (wasDoneAtSigterm || nodes.every(isWhole)) ? "exit" : null;
 }
 
 /** Whether each node that marks has done so after the order to stop. */
@@ -91,6 +96,11 @@ export function haveMarkedOnNotice(nodes: readonly Pick<NodeEnd, "markedAt" | "o
 
 export function hasLeftNoHalfSave(node: NodeEnd): boolean {
   return node.savers === "exited" || (node.savers === "none" && isQuietSinceSigterm(node));
+}
+
+/** Whether savers may have begun a save at SIGTERM, under any name, and not finished it. */
+export function mayHaveCutSave({ ending, savers, quietBeforeSigtermMs }: NodeEnd): boolean {
+  return ending === "stopped" && quietBeforeSigtermMs < 0 && savers !== "none" && savers !== "exited";
 }
 
 /** Whether another node's mark file may speak for this one. */

@@ -22,7 +22,7 @@ export const SNAPSHOT_KINDS = ["quiet", "marked", "minor", "forced"] as const;
 /** `mark`: by either kind of mark. `exit`: by the savers' exit, or a quiet directory, after a promised save. `success`: by that of the job. */
 const DECLARATIONS = ["mark", "exit", "success"] as const;
 
-/** `active`: the job has itself marked a save, or its job file says that it will. `lapsed`: it has since saved twice without a mark. */
+/** `active`: the job has itself marked a save, or its job file says that it will. `lapsed`: two saves in a row have had no mark, or no snapshot of it. */
 const MARKINGS = ["active", "lapsed"] as const;
 export type Marking = (typeof MARKINGS)[number];
 
@@ -31,6 +31,13 @@ export const NO_SAVE_BYTES_MAX = 1e6;
 
 /** The record of a checkpoint on shared storage names at most so many files. */
 export const LISTED_FILES_MAX = 64;
+
+/** The record of a checkpoint has the names of a save only if there are no more. */
+export const SAVE_NAMES_MAX = 64;
+
+/** A path of a job's saves without its numbers, and how many such entries and bytes the last save has. */
+export const saveName = z.tuple([text, count, count]).readonly();
+export type SaveName = z.infer<typeof saveName>;
 
 const gangWrites = z.object({
   /** How many nodes have written files other than logs. */
@@ -57,7 +64,10 @@ export interface CheckpointRecord {
    */
   readonly parts: readonly Code[];
   readonly snapshot?: { readonly generation: number; readonly kind: (typeof SNAPSHOT_KINDS)[number] };
-  /** The time (Unix ms) of its mark, or of its save at SIGTERM. Read it with `declaredTime`. */
+  /**
+   * The time (Unix ms) of its mark, or of its save at SIGTERM. Read it with `declaredTime`. A later snapshot in which no other save
+   * is begun holds the same save, and has the same time.
+   */
   readonly declaredAt?: number;
   /** The job saved it after the order to stop. The clocks of node and leader may differ, so no time can say that. */
   readonly onNotice?: true;
@@ -67,6 +77,8 @@ export interface CheckpointRecord {
   readonly markPath?: string;
   /** The state of the job's marks when it was taken; absent for a job that has never marked. */
   readonly marking?: Marking;
+  /** For a declared one whose nodes are all at the same save. */
+  readonly saveNames?: readonly SaveName[];
   /** It has weights that the attempt has written since its last declared save. */
   readonly hasNewWeights?: true;
   /** On shared storage, once the attempt has ended. The paths and sizes of the newest weights. */
@@ -130,6 +142,7 @@ export const checkpointRecord: z.ZodType<CheckpointRecord> = z.object({
   declaredBy: z.enum(DECLARATIONS).exactOptional(),
   markPath: text.exactOptional(),
   marking: z.enum(MARKINGS).exactOptional(),
+  saveNames: z.array(saveName).max(SAVE_NAMES_MAX).exactOptional(),
   hasNewWeights: z.literal(true).exactOptional(),
   files: z
     .array(z.tuple([text, count]))

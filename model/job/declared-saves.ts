@@ -22,11 +22,9 @@ export function isDeclared(step: CheckpointRecord): boolean {
   return declaredTime(step) !== undefined;
 }
 
-/** Whether the job resumes from an older checkpoint than this one, because it marks its saves and this is only a guess. */
+/** Whether the job resumes from an older checkpoint than this one, because it marks its saves and this may hold half of one. */
 export function isPassedOver(step: CheckpointRecord): boolean {
-  const { marking, snapshot } = step;
-  if (marking === undefined || snapshot === undefined || isDeclared(step)) return false;
-  return marking === "active" || snapshot.kind !== "quiet";
+  return step.marking === "active" && step.snapshot !== undefined && !isDeclared(step);
 }
 
 /** The state of the job's own marks; undefined if it has never marked. */

@@ -246,6 +246,7 @@ import type { RevokeApiTokenReply as _gpumesh_v1_RevokeApiTokenReply, RevokeApiT
 import type { RevokeApiTokenRequest as _gpumesh_v1_RevokeApiTokenRequest, RevokeApiTokenRequest__Output as _gpumesh_v1_RevokeApiTokenRequest__Output } from './gpumesh/v1/RevokeApiTokenRequest.ts';
 import type { RevokeJoinTokenReply as _gpumesh_v1_RevokeJoinTokenReply, RevokeJoinTokenReply__Output as _gpumesh_v1_RevokeJoinTokenReply__Output } from './gpumesh/v1/RevokeJoinTokenReply.ts';
 import type { RevokeJoinTokenRequest as _gpumesh_v1_RevokeJoinTokenRequest, RevokeJoinTokenRequest__Output as _gpumesh_v1_RevokeJoinTokenRequest__Output } from './gpumesh/v1/RevokeJoinTokenRequest.ts';
+import type { SaveObservation as _gpumesh_v1_SaveObservation, SaveObservation__Output as _gpumesh_v1_SaveObservation__Output } from './gpumesh/v1/SaveObservation.ts';
 import type { SearchJobsReply as _gpumesh_v1_SearchJobsReply, SearchJobsReply__Output as _gpumesh_v1_SearchJobsReply__Output } from './gpumesh/v1/SearchJobsReply.ts';
 import type { SearchJobsRequest as _gpumesh_v1_SearchJobsRequest, SearchJobsRequest__Output as _gpumesh_v1_SearchJobsRequest__Output } from './gpumesh/v1/SearchJobsRequest.ts';
 import type { Secrets as _gpumesh_v1_Secrets, Secrets__Output as _gpumesh_v1_Secrets__Output } from './gpumesh/v1/Secrets.ts';
@@ -569,6 +570,7 @@ export interface ProtoGrpcType {
       RevokeApiTokenRequest: MessageTypeDefinition<_gpumesh_v1_RevokeApiTokenRequest, _gpumesh_v1_RevokeApiTokenRequest__Output>
       RevokeJoinTokenReply: MessageTypeDefinition<_gpumesh_v1_RevokeJoinTokenReply, _gpumesh_v1_RevokeJoinTokenReply__Output>
       RevokeJoinTokenRequest: MessageTypeDefinition<_gpumesh_v1_RevokeJoinTokenRequest, _gpumesh_v1_RevokeJoinTokenRequest__Output>
+      SaveObservation: MessageTypeDefinition<_gpumesh_v1_SaveObservation, _gpumesh_v1_SaveObservation__Output>
       SearchJobsReply: MessageTypeDefinition<_gpumesh_v1_SearchJobsReply, _gpumesh_v1_SearchJobsReply__Output>
       SearchJobsRequest: MessageTypeDefinition<_gpumesh_v1_SearchJobsRequest, _gpumesh_v1_SearchJobsRequest__Output>
       Secrets: MessageTypeDefinition<_gpumesh_v1_Secrets, _gpumesh_v1_Secrets__Output>

@@ -2,7 +2,7 @@ import { failsOnGuess, listCheckpointWarnings } from "../../state/checkpoint-war
 import { nodeId } from "../../model/ids.ts";
 import { bucketUrl } from "../../model/job/export.ts";
 import { isTerminal, type JobRecord } from "../../model/job/job.ts";
-import { isDeclared, isOnSharedStorage } from "../../model/job/declared-saves.ts";
+import { declaredTime, isDeclared, isOnSharedStorage } from "../../model/job/declared-saves.ts";
 import { NO_EXPIRY } from "../../model/job/retention.ts";
 import { formatInstant } from "../../model/text/instant.ts";
 import { retainedUntil } from "../../state/artifacts/retention.ts";
@@ -64,7 +64,7 @@ export function checkpointStatus(view: StateView, job: JobRecord, now: number): 
   const markedAt = job.mark?.attempt === newest.attempt && !isDeclared(newest) ? job.mark.at : undefined;
   return {
     ...common,
-    savedAtMs: markedAt ?? newest.at,
+    savedAtMs: markedAt ?? declaredTime(newest) ?? newest.at,
     declared: markedAt !== undefined || isDeclared(newest),
     ...(newest.files && { hasFileList: true }),
     bytes: newest.parts.reduce((sum, { bytes }) => sum + bytes, 0),

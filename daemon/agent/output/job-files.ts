@@ -2,6 +2,7 @@ import { constants } from "node:fs";
 import { basename, join, normalize, relative } from "node:path";
 import {
   CHECKPOINT_MARK_NAME,
+  LAST_SAVE_NAME,
   CODE_FOLDER_NAME,
   hasEmptyFolder,
   isWithin,
@@ -44,6 +45,7 @@ export const TRACES = [
   RESUMED_FILE_NAME,
   RANK_MARK_NAME,
   CHECKPOINT_MARK_NAME,
+  LAST_SAVE_NAME,
   SAVE_BEGIN_NAME,
   STOP_FILE_NAME,
   SETUP_LINK_NAME,

@@ -6,6 +6,8 @@ import {
   decideLastSnapshots,
   decideSnapshot,
   hasChanged,
+  hasNewMark,
+  holdsAll,
   holdsMarksOnNotice,
   type PolicyInput,
   type Snapshot,
@@ -49,6 +51,7 @@ export async function coordinateSnapshots(options: CoordinatorOptions, signal: A
   let [failures, retryAt, isReported] = [0, 0, false];
   /** The present look has found ranks that still run. */
   let hasRanks = false;
+  let hadNewMark = false;
   const report = async (problem: string): Promise<void> => {
     isReported ||= await options.reportProblem(problem).then(
       () => true,
@@ -58,17 +61,18 @@ export async function coordinateSnapshots(options: CoordinatorOptions, signal: A
 
   const takeLast = async (input: PolicyInput): Promise<void> => {
     const { nodes } = input;
-    const { atMark, atExit } = decideLastSnapshots(input);
+    const { atMark } = decideLastSnapshots(input);
     if (atMark !== undefined) {
       // A save at SIGTERM may have overwritten the marked one. That must not cost the last snapshot too.
       const take = (): Promise<boolean> => options.snapshot(nodes, atMark);
       try {
-        if (await take().catch(take)) taken = nodes;
+        if (await take().catch(take)) marked = nodes;
       } catch (error) {
         await report(errorMessage(error));
       }
     }
-    if (atExit?.declaredBy === undefined && holdsMarksOnNotice({ nodes, taken }))
+    const { atExit } = decideLastSnapshots({ ...input, marked });
+    if (atExit?.declaredBy === undefined && holdsMarksOnNotice({ nodes, marked }))
       await options.reportMarksOnNotice();
     if (atExit !== undefined) await options.snapshot(nodes, atExit);
   };
@@ -81,6 +85,10 @@ export async function coordinateSnapshots(options: CoordinatorOptions, signal: A
     options.silence.answered();
     const [now, runningMs] = [performance.now(), options.runningMs?.() ?? Infinity];
     if (!hasChanged({ nodes, taken })) sameAt = now;
+    // The wait for a mark's snapshot begins with the mark.
+    const isMarkNew = hasNewMark({ automatic: options.automatic, nodes, marked });
+    if (isMarkNew && !hadNewMark) idleAt = now;
+    hadNewMark = isMarkNew;
     const staleMs = runningMs === 0 ? 0 : now - sameAt;
     const input = {
       automatic: options.automatic,
@@ -96,8 +104,9 @@ export async function coordinateSnapshots(options: CoordinatorOptions, signal: A
     else if (decision.kind === "wait") {
       if (decision.problem !== null) await report(decision.problem);
     } else if (await options.snapshot(nodes, decision)) {
-      if (decision.at.includes("named")) marked = nodes;
-      [taken, idleAt, sameAt, failures, isReported] = [nodes, performance.now(), now, 0, false];
+      if (decision.declaredBy === "mark") marked = nodes;
+      if (holdsAll(nodes, decision)) taken = nodes;
+      [idleAt, sameAt, failures, isReported] = [performance.now(), now, 0, false];
     } else if (decision.isForced) {
       retryAt = now + Math.min(RETRY_MS_MAX, RETRY_FACTOR * (performance.now() - now));
       if (Math.min(now - sameAt, runningMs) > OVERDUE_MS) await report(OVERDUE);

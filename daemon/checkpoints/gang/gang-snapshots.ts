@@ -5,28 +5,41 @@ import type { Logger } from "../../../runtime/logger.ts";
 import {
   NO_SAVE_BYTES_MAX,
   LARGE_SAVE_BYTES,
+  SAVE_NAMES_MAX,
   savingNodes,
   type CheckpointRecord,
+  type SaveName,
 } from "../../../model/job/checkpoint.ts";
 import { entryKey } from "../../agent/ledger.ts";
 import { callPeer } from "../../mesh/call-peer.ts";
 import type { Transfers } from "../../artifacts/streams/transfers.ts";
 import type { MeshAccess } from "../../mesh/leader-client.ts";
 import { warnJob } from "../../mesh/warn-job.ts";
-import type { PinOutcome, PinRequest, StoreRequest } from "../snapshots/checkpoint-directory.ts";
+import type {
+  DirectoryCapture,
+  PinOutcome,
+  PinRequest,
+  StoreRequest,
+} from "../snapshots/checkpoint-directory.ts";
 import type { MergedTree } from "../snapshots/checkpoint-worker.ts";
 import { coordinateSnapshots, NodeSilent } from "./coordinator.ts";
-import type { Capture } from "../snapshots/directory-snapshot.ts";
 import { GangSilence } from "./gang-silence.ts";
 import { RESTORED } from "./merge.ts";
 import { GangPin, type Pinnable } from "./pin-gang.ts";
 import { PartReplication, type TreeCopy } from "./replicate-parts.ts";
 import { isLeaderless, reportCheckpoint } from "../report-checkpoint.ts";
-import { hasChanged, classifySnapshot, type Snapshot, type NodeObservation } from "./snapshot-policy.ts";
+import {
+  hasChanged,
+  classifySnapshot,
+  needsPin,
+  type Snapshot,
+  type NodeObservation,
+} from "./snapshot-policy.ts";
+import { mergeSaveNames } from "../watching/names-of-saves.ts";
 import { findStraySave } from "../watching/stray-saves.ts";
 import type { PinAction, WatchedDirectory } from "../snapshots/watched-directory.ts";
-import { isDeclared, isPassedOver } from "../../../model/job/declared-saves.ts";
-import { findLastSnapshot, labelSnapshot, mayHoldCutSave, type LabelInput } from "./snapshot-labels.ts";
+import { isPassedOver } from "../../../model/job/declared-saves.ts";
+import { findLastSnapshot, labelKeptSave, labelSnapshot, type LabelInput } from "./snapshot-labels.ts";
 
 const OLD_SAVES_FACTOR = 2.5;
 const RELEASE_MS_MAX = 60_000;
@@ -54,7 +67,7 @@ interface SnapshotPlan extends LabelInput {
 }
 
 interface Captured {
-  readonly captures: readonly Capture[];
+  readonly captures: readonly DirectoryCapture[];
   readonly problem: string;
 }
 
@@ -225,8 +238,6 @@ export class GangSnapshots {
   async #snapshot(seen: readonly NodeObservation[], decision: Snapshot): Promise<boolean> {
     this.#isCopying = true;
     const plan = await this.#plan(seen, decision);
-    // The last snapshot follows, and knows how the savers have ended.
-    if (plan.isRunning && mayHoldCutSave(plan)) return true;
     using replication = this.#openReplication(plan);
     const captured = await this.#captureAll(plan, replication);
     if (captured === null) return false;
@@ -235,7 +246,7 @@ export class GangSnapshots {
       if (last === undefined || decision.declaredBy === undefined) return true;
       if (decision.at.includes("exit")) return this.#declare(last, plan).then(() => true);
       // A guess may have stored the same files, but has not declared them.
-      if (isDeclared(last) && !decision.at.includes("named")) return true;
+      if (last.snapshot?.kind === "marked" && !decision.at.includes("named")) return true;
     }
 
     const ofFailedTry = this.#uncommitted;
@@ -335,18 +346,23 @@ export class GangSnapshots {
     { seen, decision, generation, savedBytes }: SnapshotPlan,
     replication: PartReplication,
   ): Promise<Captured | null> {
-    const { at, isForced } = decision;
+    const { at, isForced, declaredBy } = decision;
+    const isDeclared = declaredBy !== undefined;
     const requests = this.#nodes.map((node, index) => {
       const { revision = 0, named } = seen[index] ?? {};
       const { version = 0 } = (at[index] === "named" ? named : seen[index]) ?? {};
-      return { node, generation, at: at[index] ?? "quiet", version, revision };
+      return { node, generation, at: at[index] ?? "quiet", version, revision, isDeclared };
     });
-    const needsPin = !at.includes("mark") && !at.includes("exit");
-    const outcome = needsPin ? await this.#pin.pin(requests.map((request) => this.#pinnable(request))) : null;
+    const isAtTouch = at.includes("mark");
+    const outcome = needsPin(seen, decision)
+      ? await this.#pin.pin(requests.map((request) => this.#pinnable(request)))
+      : null;
     // A finished save does not wait for an instant at which the logs stand still.
     if (
       outcome === "saving" ||
-      (outcome === "busy" && (isForced || (await this.#observeAll()).some(({ hasMaps }) => hasMaps)))
+      (outcome === "busy" &&
+        !isAtTouch &&
+        (isForced || (await this.#observeAll()).some(({ hasMaps }) => hasMaps)))
     )
       return null;
     const captures = await Promise.all(
@@ -360,14 +376,14 @@ export class GangSnapshots {
       ),
     );
     return captures.every((capture) => capture !== null)
-      ? { captures, problem: outcome === "busy" ? INEXACT : describeUnreadable(captures) }
+      ? { captures, problem: outcome === "busy" && !isAtTouch ? INEXACT : describeUnreadable(captures) }
       : null;
   }
 
   /** Writes the manifests of the parts. Null if the nodes are at different saves. */
   async #merge(
     { decision, generation }: SnapshotPlan,
-    captures: readonly Capture[],
+    captures: readonly DirectoryCapture[],
   ): Promise<MergedTree | null> {
     const { transfers, self } = this.#mesh;
     const context = { signal: this.#signal };
@@ -392,22 +408,23 @@ export class GangSnapshots {
     }
   }
 
-  #describe(plan: SnapshotPlan, captures: readonly Capture[], tree: MergedTree): Description {
+  #describe(plan: SnapshotPlan, captures: readonly DirectoryCapture[], tree: MergedTree): Description {
     const { entry } = this.#own;
     const { decision, generation, isFirstAfterRestore } = plan;
-    const isForced = decision.isForced === true || mayHoldCutSave(plan);
+    const kept = captures.every(({ keepsSave }) => keepsSave) ? labelKeptSave(plan) : undefined;
+    const isForced = decision.isForced === true && kept === undefined;
     const undeclared = classifySnapshot(captures, tree.bytes, { isForced, isFirstAfterRestore });
     const kind = decision.at.includes("mark") ? "marked" : decision.declaredBy ? "quiet" : undeclared;
     const grown = captures.find(({ grownPath }) => grownPath)?.grownPath;
+    const hasNewWeights = captures.some((capture) => capture.hasNewWeights);
+    const saveNames = decision.declaredBy && tree.isUneven !== true && findSaveNames(captures);
     return {
       at: plan.at,
       name: `${entryKey(entry)}.${generation}`,
       attempt: entry.attempt.number,
       snapshot: { generation, kind },
-      ...labelSnapshot(
-        plan,
-        captures.some(({ hasNewWeights }) => hasNewWeights),
-      ),
+      ...(kept ?? labelSnapshot(plan, hasNewWeights)),
+      ...(saveNames && { saveNames }),
       ...(grown && { grown }),
       savedBytes: tree.savedBytes,
       ...(hasOldSaves(tree) && { oneSaveBytes: tree.oneSaveBytes }),
@@ -428,7 +445,10 @@ export class GangSnapshots {
   }
 
   /** A small save passes on the measurement of the last large one. */
-  #measureCopy({ before, beganMs }: SnapshotPlan, captures: readonly Capture[]): CheckpointRecord["copy"] {
+  #measureCopy(
+    { before, beganMs }: SnapshotPlan,
+    captures: readonly DirectoryCapture[],
+  ): CheckpointRecord["copy"] {
     const bytes = Math.max(...captures.map(({ newBytes }) => newBytes));
     return bytes >= LARGE_SAVE_BYTES
       ? { bytes, ms: Math.ceil(performance.now() - beganMs) }
@@ -502,7 +522,10 @@ export class GangSnapshots {
     return { pin: act, freeze: () => act("freeze"), unpin: () => act("unpin") };
   }
 
-  async #capture(node: string, request: StoreRequest & { readonly bytes: number }): Promise<Capture | null> {
+  async #capture(
+    node: string,
+    request: StoreRequest & { readonly bytes: number },
+  ): Promise<DirectoryCapture | null> {
     if (node === this.#mesh.self)
       return this.#own
         .capture(request, { signal: this.#signal })
@@ -521,8 +544,15 @@ export function lookEveryMs(nodes: number): number {
   return Math.max(300, Math.min(2_000, nodes * 40), nodes * 10);
 }
 
+/** Undefined unless each node has reported its own, and a record can hold them. */
+function findSaveNames(captures: readonly DirectoryCapture[]): CheckpointRecord["saveNames"] {
+  if (captures.some(({ saveNamesJson }) => saveNamesJson === "")) return undefined;
+  const names = mergeSaveNames(captures.map(({ saveNamesJson }) => JSON.parse(saveNamesJson) as SaveName[]));
+  return names.length > 0 && names.length <= SAVE_NAMES_MAX ? names : undefined;
+}
+
 /** Empty for none. */
-function describeUnreadable(captures: readonly Capture[]): string {
+function describeUnreadable(captures: readonly DirectoryCapture[]): string {
   const path = captures.find(({ unreadablePath }) => unreadablePath)?.unreadablePath;
   if (path === undefined) return "";
   return `the checkpoint lacks ${path}, which the job's user cannot read: change its owner or mode, or leave it out with --checkpoint-exclude`;

@@ -1,12 +1,12 @@
 import { expect, it } from "vitest";
-import { labelSnapshot, mayHoldCutSave, type LabelInput } from "./snapshot-labels.ts";
+import { labelKeptSave, labelSnapshot, type LabelInput } from "./snapshot-labels.ts";
 
 const MARK = { attempt: 1, at: 1, declaredAt: 1, declaredBy: "mark" };
 
 /** The last snapshot of attempt 2, a guess. */
 function guess({ before = [MARK] as object[], node = {}, decision = {} } = {}): LabelInput {
   return {
-    entry: { spec: { checkpoint: { automatic: true } }, attempt: { number: 2 } },
+    entry: { spec: { checkpoint: { automatic: true } }, attempt: { number: 2, from: before.at(-1) } },
     seen: [{ ranks: "killed", markedAt: 0, ...node }],
     decision: { at: ["exit"], ...decision },
     before,
@@ -25,12 +25,20 @@ it.each([
   expect(labelSnapshot(guess(more), true).marking).toBe(marking);
 });
 
+const NAMED = { ...MARK, markPath: "state.json", saveNames: [["model.pt", 1, 9]] };
+const BETWEEN = { before: [NAMED], decision: { isBetweenSaves: true } };
+
+it("a snapshot between two saves has the labels of the last one", () => {
+  const { attempt: _, at: _at, ...labels } = NAMED;
+  expect(labelKeptSave(guess(BETWEEN))).toEqual({ ...labels, marking: "active" });
+});
+
 it.each([
-  [{ ranks: "running", ending: "" }, false],
-  [{ ranks: "running", ending: "stopped" }, true],
-  [{ savers: "killed", quietBeforeSigtermMs: -1 }, true],
-  [{ savers: "killed", quietBeforeSigtermMs: 9_000 }, false],
-  [{ savers: "exited", quietBeforeSigtermMs: -1 }, false],
-])("after a lapse, the silence of %j may be that of a save which the stop has cut: %s", (node, may) => {
-  expect(mayHoldCutSave(guess({ node, decision: { isLapsed: true } }))).toBe(may);
+  ["a save is begun", { decision: {} }],
+  ["the names of the saves are unknown", { before: [MARK] }],
+  ["the mark is another job's", { before: [{ ...NAMED, attempt: 0 }] }],
+  ["the marks have lapsed", { decision: { isBetweenSaves: true, isLapsed: true } }],
+  ["the job has succeeded", { node: { ending: "succeeded" } }],
+])("it has none if %s", (_, more) => {
+  expect(labelKeptSave(guess({ ...BETWEEN, ...more }))).toBeUndefined();
 });

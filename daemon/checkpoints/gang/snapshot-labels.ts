@@ -1,10 +1,10 @@
-import type { CheckpointRecord } from "../../../model/job/checkpoint.ts";
+import { defined } from "../../../model/defined.ts";
+import type { CheckpointRecord, Marking } from "../../../model/job/checkpoint.ts";
 import { compareAges, findMarking, isDeclared } from "../../../model/job/declared-saves.ts";
 import { declaresSaveOnNotice } from "../../../model/job/saves-on-notice.ts";
 import type { AssignedEntry } from "../../agent/ledger.ts";
 import { isAfterNotice } from "../watching/save-on-notice.ts";
 import { goesByMarkFile, type NodeObservation, type Snapshot } from "./snapshot-policy.ts";
-import { mayHaveSaved } from "../../../model/job/savers.ts";
 
 export interface LabelInput {
   readonly entry: Pick<AssignedEntry, "spec" | "attempt">;
@@ -19,21 +19,19 @@ export interface LabelInput {
 
 type Labels = Pick<
   CheckpointRecord,
-  "declaredAt" | "declaredBy" | "onNotice" | "markPath" | "marking" | "hasNewWeights"
+  "declaredAt" | "declaredBy" | "onNotice" | "markPath" | "marking" | "hasNewWeights" | "saveNames"
 >;
 
 /** The facts by which the leader chooses among a job's snapshots. */
 export function labelSnapshot(input: LabelInput, hasNewWeights: boolean): Labels {
-  const { entry, seen, decision, before } = input;
-  const { declaredBy, isLapsed } = decision;
+  const { seen, decision } = input;
+  const { declaredBy } = decision;
   const declared = declaredBy && dateDeclaration(input);
   const markPath =
     declaredBy === "mark" &&
     !decision.at.includes("mark") &&
     seen.find(({ named }) => named?.path)?.named?.path;
-  const automatic = entry.spec.checkpoint?.automatic === true;
-  const earlier = goesByMarkFile({ automatic, nodes: seen }) ? "active" : findMarking(before);
-  const marking = declaredBy !== "mark" && earlier && (isLapsed ? "lapsed" : earlier);
+  const marking = declaredBy !== "mark" && findMarkingAt(input);
   const last = findLastSnapshot(input);
   const hasWeights = !declaredBy && (hasNewWeights || (last?.hasNewWeights === true && !isDeclared(last)));
   return {
@@ -45,14 +43,27 @@ export function labelSnapshot(input: LabelInput, hasNewWeights: boolean): Labels
   };
 }
 
-/** Whether the job resumes from guesses, and the stop may be the reason for which its directory is quiet. */
-export function mayHoldCutSave(input: LabelInput): boolean {
-  const isCut = ({ ending, ranks, savers, quietBeforeSigtermMs = 0 }: NodeObservation): boolean =>
-    ranks === "running"
-      ? ending === "stopped"
-      : quietBeforeSigtermMs < 0 && !mayHaveSaved(savers || "killed");
-  const isGuess = input.decision.declaredBy === undefined;
-  return isGuess && input.seen.some(isCut) && labelSnapshot(input, false).marking === "lapsed";
+/**
+ * The labels of the declared save that a later snapshot still holds, with all that the job has written since. Undefined if
+ * another save may be begun in it, or the job does not go by marks.
+ */
+export function labelKeptSave(input: LabelInput): (Labels & Pick<CheckpointRecord, "grown">) | undefined {
+  const { entry, seen, decision, before } = input;
+  const { number, from } = entry.attempt;
+  const own = before.filter((step) => step.attempt === number && isDeclared(step));
+  const { declaredAt, declaredBy, saveNames, markPath, grown } =
+    own.toSorted(compareAges).at(-1) ?? from ?? {};
+  // The success of a job declares its last snapshot anew.
+  const isOver = seen.every(({ ending }) => ending === "succeeded");
+  if (decision.isBetweenSaves !== true || isOver || findMarkingAt(input) !== "active") return undefined;
+  if (declaredAt === undefined || declaredBy === undefined || saveNames === undefined) return undefined;
+  return { declaredAt, declaredBy, saveNames, marking: "active", ...defined({ markPath, grown }) };
+}
+
+function findMarkingAt({ entry, seen, decision, before }: LabelInput): Marking | undefined {
+  const automatic = entry.spec.checkpoint?.automatic === true;
+  const earlier = findMarking(before) ?? (goesByMarkFile({ automatic, nodes: seen }) ? "active" : undefined);
+  return earlier && (decision.isLapsed === true ? "lapsed" : earlier);
 }
 
 /** The attempt's newest snapshot. */

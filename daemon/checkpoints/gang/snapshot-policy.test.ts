@@ -46,7 +46,7 @@ it.each<[string, string, Partial<NodeObservation>[], Partial<PolicyInput>?]>([
       { markedAt: 2, ranks: "exited", ending: "succeeded" },
       { markedAt: 1, ranks: "exited", ending: "succeeded" },
     ],
-    { taken: [0, 1].map(() => ({ ...quiet, ranks: "running", markedAt: 1 })) },
+    { marked: [0, 1].map(() => ({ ...quiet, ranks: "running", markedAt: 1 })) },
   ],
   ["only rank 0 marks", "snapshot", [{ markedAt: 1, quietMs: 0 }, {}]],
   ["each node should mark, and one has not", "wait", [{ markedAt: 1 }, {}], { automatic: false }],
@@ -118,10 +118,26 @@ it.each<[string, object, Partial<NodeObservation>[], Partial<PolicyInput>?]>([
   expect(decide(nodes, { marked, staleMs: 0, ...more })).toMatchObject(decision);
 });
 
-it("a mark file lapses only in an attempt that has not touched it", () => {
+const save = (more = {}) => ({ save: { isBegun: false, touch: "same", missedCount: 0, ...more } as const });
+const MISSED = { isBegun: true, touch: "missed" };
+it.each<[string, object, Partial<NodeObservation>[], Partial<PolicyInput>?]>([
+  ["no save is begun", { at: ["quiet"], isBetweenSaves: true }, [save()]],
+  ["one node has begun one", { kind: "idle" }, [save(), save({ isBegun: true })]],
+  ["one node cannot tell", { kind: "idle" }, [save(), {}]],
+  ["one node is a mark ahead", { kind: "wait" }, [{ ...save(), markedAt: 2 }, save()]],
+  ["the job file asks for marks alone", { kind: "idle" }, [save()], { automatic: false }],
+  ["the next one is missed", { kind: "idle" }, [{ ...save({ ...MISSED, missedCount: 1 }), markedAt: 2 }]],
+  ["two are", { at: ["quiet"], isLapsed: true }, [{ ...save({ ...MISSED, missedCount: 2 }), markedAt: 3 }]],
+])("after a touch, %s: %j", (_, decision, nodes, more) => {
+  const marked = nodes.map(() => ({ ...taken[0], markedAt: 1 }));
+  const all = nodes.map((node) => ({ markedAt: 1, ...node }));
+  expect(decide(all, { marked, ...more })).toMatchObject(decision);
+});
+
+it("saves without a touch make marks lapse only in an attempt that has not touched the mark file", () => {
   expect(decide([{ saveCount: 2 }])).toMatchObject({ isLapsed: true });
   expect(
-    decide([{ saveCount: 2, markedAt: 1, ranks: "exited" }], { taken: [{ ...taken[0], markedAt: 1 }] }),
+    decide([{ saveCount: 2, markedAt: 1, ranks: "exited" }], { marked: [{ ...taken[0], markedAt: 1 }] }),
   ).toMatchObject({ at: ["exit"], isLapsed: false });
 });
 

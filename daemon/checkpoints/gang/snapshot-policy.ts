@@ -12,7 +12,7 @@ import {
 const NEVER_QUIET_MS = 60_000;
 /** Any change is in a snapshot after `between`, if no save is in progress then, and else after `forced`. */
 export const STALE_MS_MAX = { between: 40_000, forced: 55_000 };
-/** So many saves in a row without a mark make the marks lapse. */
+/** So many saves in a row without a mark, or with one that was missed, make the marks lapse. */
 export const UNMARKED_SAVES_MAX = 2;
 
 /** The fields of `NodeEnd` come once its ranks have ended. */
@@ -24,6 +24,7 @@ export interface NodeObservation extends Observation {
   readonly savers?: NodeEnd["savers"] | "";
   readonly quietBeforeSigtermMs?: number;
   readonly onNotice?: NodeEnd["onNotice"];
+  readonly hasSavedAgain?: boolean;
   readonly ending?: NodeEnd["ending"] | "";
 }
 
@@ -39,8 +40,10 @@ export interface Snapshot {
   readonly isForced?: boolean;
   /** Absent for a guess. */
   readonly declaredBy?: "mark" | "exit";
-  /** The gang has saved twice since its last mark in this attempt, or since the attempt's start. */
+  /** The gang has saved twice since the last snapshot of a mark in this attempt, or since the attempt's start. */
   readonly isLapsed?: boolean;
+  /** As observed, the gang has begun no save since its last declared one. */
+  readonly isBetweenSaves?: boolean;
 }
 
 export interface PolicyInput {
@@ -49,7 +52,7 @@ export interface PolicyInput {
   readonly nodes: readonly NodeObservation[];
   /** As they were at the last snapshot; empty before the first. */
   readonly taken: readonly NodeObservation[];
-  /** As they were at the last snapshot of a named mark; absent before the first. */
+  /** As they were at the last snapshot of a mark; absent before the first. */
   readonly marked?: readonly NodeObservation[] | undefined;
   /** For how long the answer has not been `idle`. */
   readonly pendingMs: number;
@@ -64,7 +67,7 @@ export function hasChanged({ nodes, taken }: Pick<PolicyInput, "nodes" | "taken"
 
 /** Decides when the directories of a running gang are snapshotted: between two saves if possible, and after any change in any case. */
 export function decideSnapshot(input: PolicyInput): Decision {
-  if (goesByMarkFile(input)) return decideByMarks(input);
+  if (goesByMarkFile(input)) return decideByMarks(input) ?? decideAfterMark(input);
   return input.nodes.some(({ named }) => named?.matchedAt) ? decideByNamedMarks(input) : decideByGuess(input);
 }
 
@@ -86,12 +89,30 @@ export function decideLastSnapshots(input: PolicyInput): {
   if (declaredBy !== null) return { atExit: { kind: "snapshot", at, declaredBy } };
   const isForced =
     provenQuietMs(nodes) < quietMsNeeded(input) && nodes.some(({ ranks }) => ranks === "killed");
-  return { ...atMark, atExit: { kind: "snapshot", at, isForced, isLapsed: haveMarksLapsed(input) } };
+  return { ...atMark, atExit: { kind: "snapshot", at, isForced, ...describeGuess(input) } };
+}
+
+/** False for the snapshot of a touch that leaves out newer files. */
+export function holdsAll(nodes: readonly NodeObservation[], { at }: Snapshot): boolean {
+  return !at.includes("mark") || nodes.every(({ save }) => save?.touch !== "added");
+}
+
+/** The touch of a mark file is an instant already, unless a directory has lost what it had then. */
+export function needsPin(nodes: readonly NodeObservation[], { at }: Snapshot): boolean {
+  const isRunning = nodes.some(({ ranks }) => ranks === "running");
+  return isRunning && (!at.includes("mark") || nodes.some(({ save }) => save?.touch === "changed"));
+}
+
+/** Whether a node has marked a save since the last snapshot of a mark. */
+export function hasNewMark(input: Pick<PolicyInput, "automatic" | "nodes" | "marked">): boolean {
+  const readMark = (node?: NodeObservation): number =>
+    (goesByMarkFile(input) ? node?.markedAt : node?.named?.matchedAt) ?? 0;
+  return input.nodes.some((node, index) => readMark(node) > readMark(input.marked?.[index]));
 }
 
 /** Whether the gang's newest snapshot of its mark files holds a save that it made after the order to stop. */
-export function holdsMarksOnNotice({ nodes, taken }: Pick<PolicyInput, "nodes" | "taken">): boolean {
-  const hasLastMarks = nodes.every(({ markedAt }, node) => markedAt === taken[node]?.markedAt);
+export function holdsMarksOnNotice({ nodes, marked }: Pick<PolicyInput, "nodes" | "marked">): boolean {
+  const hasLastMarks = nodes.every(({ markedAt }, node) => markedAt === marked?.[node]?.markedAt);
   return hasLastMarks && haveMarkedOnNotice(nodes.map(toNodeEnd));
 }
 
@@ -105,14 +126,28 @@ function toNodeEnd(node: NodeObservation): NodeEnd {
     savers: savers || "killed",
     quietBeforeSigtermMs,
     onNotice,
+    hasSavedAgain: node.hasSavedAgain === true,
     markedAt,
     ending: ending || "stopped",
   };
 }
 
-/** A program may touch its mark file for only some saves on purpose, so that lapses only in an attempt that has not touched it. */
+function describeGuess(input: PolicyInput): Pick<Snapshot, "isLapsed" | "isBetweenSaves"> {
+  const isBetweenSaves =
+    input.automatic && !hasNewMark(input) && input.nodes.every(({ save }) => save?.isBegun === false);
+  return { isLapsed: haveMarksLapsed(input), isBetweenSaves };
+}
+
+/** A snapshot in which a save is begun would be passed over. */
+function decideAfterMark(input: PolicyInput): Decision {
+  const { isLapsed, isBetweenSaves } = describeGuess(input);
+  return isLapsed === true || isBetweenSaves === true ? decideByGuess(input) : { kind: "idle" };
+}
+
+/** A program may touch its mark file for only some saves on purpose. So once it has, only missed marks make them lapse. */
 function haveMarksLapsed(input: PolicyInput): boolean {
-  if (goesByMarkFile(input)) return false;
+  if (goesByMarkFile(input))
+    return input.automatic && input.nodes.some(({ save }) => (save?.missedCount ?? 0) >= UNMARKED_SAVES_MAX);
   const matching = input.nodes.filter(({ named }) => named?.matchedAt);
   // The warning of such a node says that its matches never settle.
   if (matching.some(({ named }) => named?.warning)) return true;
@@ -123,16 +158,13 @@ function haveMarksLapsed(input: PolicyInput): boolean {
 
 /** Guesses go on while matches take no effect, so that a job that never pauses still has checkpoints. */
 function decideByNamedMarks(input: PolicyInput): Decision {
-  const { nodes, marked, pendingMs } = input;
+  const { nodes, pendingMs } = input;
   const match = findLastMatch(input);
   // A handler that only exits closes the file too, and the program may take long to end.
   const mayBeCut = match?.isShort === true && nodes.some(({ ending }) => ending);
   if (match?.isSettled && !mayBeCut)
     return { kind: "snapshot", at: nodes.map(() => "named"), declaredBy: "mark" };
-  const isNew = ({ named }: NodeObservation, node: number): boolean =>
-    Boolean(named?.matchedAt) && named?.matchedAt !== marked?.[node]?.named?.matchedAt;
-  if (!isMarkFollowed(input) && !nodes.some(isNew))
-    return haveMarksLapsed(input) ? decideByGuess(input) : { kind: "idle" };
+  if (!isMarkFollowed(input) && !hasNewMark(input)) return decideAfterMark(input);
   return pendingMs < STALE_MS_MAX.between ? { kind: "wait", problem: null } : decideByGuess(input);
 }
 
@@ -166,7 +198,7 @@ function decideByGuess(input: PolicyInput): Decision {
     kind: "snapshot",
     at: nodes.map(() => at),
     isForced,
-    isLapsed: haveMarksLapsed(input),
+    ...describeGuess(input),
   });
   // After a crash of its machine, a directory may have truncated files.
   if (nodes.some(({ ranks }) => ranks === "lost")) return { kind: "idle" };
@@ -177,9 +209,11 @@ function decideByGuess(input: PolicyInput): Decision {
   return staleMs >= STALE_MS_MAX.forced ? snapshot("forced", true) : { kind: "wait", problem: null };
 }
 
-function decideByMarks({ automatic, nodes, taken, pendingMs }: PolicyInput): Decision {
-  const isMarkNew = nodes.map(({ markedAt }, node) => markedAt !== (taken[node]?.markedAt ?? 0));
-  if (!isMarkNew.includes(true)) return { kind: "idle" };
+/** Null if there is no touch to take a snapshot of. A job that has no other snapshots is told of a missed one by the try. */
+function decideByMarks({ automatic, nodes, marked, pendingMs }: PolicyInput): Decision | null {
+  const isMarkNew = nodes.map(({ markedAt }, node) => markedAt !== (marked?.[node]?.markedAt ?? 0));
+  const isMissed = automatic && nodes.some(({ save }) => save?.touch === "missed");
+  if (!isMarkNew.includes(true) || isMissed) return null;
   // Often only rank 0 touches the mark. Unless the job file says who does, the other nodes must only be quiet.
   const isExcused = (node: NodeObservation): boolean =>
     automatic &&

@@ -270,13 +270,13 @@ describe("between saves", () => {
 });
 
 describe("at a mark", () => {
-  it("holds all that was finished, and from then on only marks count", () => {
+  it("holds all that was finished, and nothing of the next save", () => {
     using gang = new TestGang(1);
     for (const name of ["last.pt", "best.pt", ".meta", "next.tmp"]) gang.write(0, name, "1");
     gang.mark(0);
     gang.write(0, "step-2/model", "half");
     expect(gang.pass(0)).toBe(true);
-    gang.write(0, "step-3/model", "half");
+    gang.write(0, "last.pt", "half");
     expect(gang.pass(9_000)).toBe(false);
     gang.restart();
     expect(gang.files(0)).toEqual({ "last.pt": "1", "best.pt": "1", ".meta": "1" });
@@ -296,17 +296,17 @@ describe("at a mark", () => {
     expect(gang.captures).toMatchObject([{ grownPath }]);
   });
 
-  it("is dropped if the next save has replaced a file, unless that only shows progress", () => {
+  it("is missed if the next save has replaced a file, unless that only shows progress", () => {
     using gang = new TestGang(1);
-    for (const name of ["model", "status"]) gang.write(0, name, "1");
+    for (const name of ["model", "eta"]) gang.write(0, name, "1");
     gang.pass(3_000);
     gang.write(0, "model", "2");
     gang.mark(0);
     for (const text of ["a", "b", "c"]) {
-      gang.write(0, "status", text);
-      expect(() => gang.pass(0)).toThrow(/^status was rewritten/);
+      gang.write(0, "eta", text);
+      expect(gang.pass(0)).toBe(false);
     }
-    gang.write(0, "status", "d");
+    gang.write(0, "eta", "d");
     expect(gang.pass(0)).toBe(true);
   });
 

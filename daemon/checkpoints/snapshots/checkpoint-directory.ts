@@ -11,7 +11,9 @@ import {
   statSync,
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { isKnownLog, isNamedAsLog } from "../../../transfer/save-names.ts";
+import { LAST_SAVE_NAME, SAVE_BEGIN_NAME } from "../../../launch/layout.ts";
+import type { SaveName } from "../../../model/job/checkpoint.ts";
+import { isKnownLog, isNamedAsLog, mayBeSave } from "../../../transfer/save-names.ts";
 import type { CoveredFile } from "../../artifacts/results/coverage.ts";
 import { StoredTree } from "../../artifacts/trees/block-store.ts";
 import { BLOCK_BYTES, byPath, pathOnDisk, shownPath } from "../../../transfer/manifest.ts";
@@ -42,6 +44,7 @@ import {
 } from "../restoring/restore-directory.ts";
 import { SaveDetector, type Sampler } from "../watching/save-detector.ts";
 import { findLastWrites, type LastWrites } from "../watching/save-on-notice.ts";
+import { SaveWatch, type SaveObservation } from "../watching/save-watch.ts";
 import { checkUnreadable } from "./unreadable-entries.ts";
 import { findMapped, findOpenForWriting } from "../watching/writers.ts";
 
@@ -80,6 +83,8 @@ export interface DirectoryOptions {
   /** Both as for `NamedMarks`. */
   readonly rerunnable?: number | undefined;
   readonly namedSinceMs?: number | undefined;
+  /** Those of the restored checkpoint. */
+  readonly saveNames?: readonly SaveName[] | undefined;
   /** Patterns as in .gitignore. */
   readonly exclude?: readonly string[] | undefined;
   /** Other nodes have their own copies of it. */
@@ -105,11 +110,14 @@ export interface Observation {
   /** The time of the mark, by the node's clock; 0 for none. */
   readonly markedAt: number;
   readonly named?: NamedObservation | null;
+  readonly save?: SaveObservation | null;
 }
 
 export interface Ranks {
   readonly pids: readonly number[];
   readonly hasSucceeded: boolean;
+  /** With 0. */
+  readonly haveSaversExited: boolean;
 }
 
 export interface CaptureRequest {
@@ -117,6 +125,13 @@ export interface CaptureRequest {
   readonly at: "mark" | "named" | "quiet" | "forced" | "exit";
   /** As observed. A quiet point is over if it has changed. */
   readonly version: number;
+  readonly isDeclared?: boolean;
+}
+
+/** `CaptureDirectoryReply` in checkpoints.proto describes the fields. */
+export interface DirectoryCapture extends Capture {
+  readonly keepsSave: boolean;
+  readonly saveNamesJson: string;
 }
 
 export interface StoreRequest extends CaptureRequest {
@@ -135,12 +150,21 @@ export interface PinRequest extends CaptureRequest {
 /** `busy`: try again with frozen ranks. `saving`: the quiet point is over. */
 export type PinOutcome = "pinned" | "busy" | "saving";
 
+interface Chosen {
+  readonly entries: readonly Scanned[];
+  /** Newer entries are left out. */
+  readonly isSaving: boolean;
+  /** As in `SaveWatch`. */
+  readonly keepsSave: boolean;
+}
+
 /** One node's copy of a job's checkpoint directory. Its calls block their thread. */
 export class CheckpointDirectory {
   readonly #options: DirectoryOptions;
   readonly #now: () => number;
   readonly #detector: SaveDetector;
   readonly #saves = new SaveCount();
+  readonly #watch: SaveWatch;
   readonly #named: NamedMarks | null;
   /** The job's processes at the last observation. */
   #pids: readonly number[] = [];
@@ -149,7 +173,7 @@ export class CheckpointDirectory {
   #reads: { readonly watch: ReadWatch; readonly savedBytes: number } | null = null;
   #snapshot: DirectorySnapshot | null = null;
   readonly #sections = new Map<string, readonly Section[]>();
-  #pin: Pin | null = null;
+  #pin: (Pin & Omit<Chosen, "entries">) | null = null;
   #restore: DirectoryRestore | null = null;
   /** The names of the files that the job had mapped when the snapshot began, and the signatures of the large ones that were flushed then. */
   #maps = { names: new Set() as ReadonlySet<string>, flushed: new Set<string>() };
@@ -173,6 +197,11 @@ export class CheckpointDirectory {
         ? null
         : new NamedMarks(options.namedMark, options.rerunnable, options.namedSinceMs);
     this.#detector = new SaveDetector(this.#sample, now());
+    const files = {
+      beginMark: join(options.attemptDir, SAVE_BEGIN_NAME),
+      lastSaveFile: join(options.attemptDir, LAST_SAVE_NAME),
+    };
+    this.#watch = new SaveWatch(files, this.#detector);
   }
 
   get isPrepared(): boolean {
@@ -236,6 +265,7 @@ export class CheckpointDirectory {
     const restored = this.#restore?.entries ?? null;
     this.#restore = null;
     const listing = [...this.#rescan().values()];
+    this.#watch.begin(this.#options.saveNames);
     if (restored !== null) {
       const saves = listing.filter(
         ({ path, size }) =>
@@ -285,6 +315,7 @@ export class CheckpointDirectory {
       saveCount: this.#saves.count,
       markedAt,
       named: this.#named?.observe(ranks?.hasSucceeded) ?? null,
+      save: this.#watch.observe(ranks?.haveSaversExited),
       revision,
       hasMaps: this.#hasMaps,
       restored: this.#reads?.watch.use ?? "",
@@ -296,10 +327,15 @@ export class CheckpointDirectory {
    *
    * @param except `known logs`, or `all logs`: also the files that are only written like one
    */
-  findLastWrites(except: "known logs" | "all logs", openAtNotice: readonly string[]): LastWrites {
+  findLastWrites(
+    except: "known logs" | "all logs",
+    openAtNotice: readonly string[],
+    noticeAt = Infinity,
+  ): LastWrites {
     const isLog = except === "all logs" ? this.#detector.isLog : isKnownLog;
     const files = this.#listing.values().filter(({ kind, path }) => kind === "file" && !isLog(path));
-    return findLastWrites(files, openAtNotice);
+    const hasSavedAgain = this.#watch.hasSavedAgain(noticeAt, openAtNotice);
+    return { ...findLastWrites(files, openAtNotice), hasSavedAgain };
   }
 
   /**
@@ -313,7 +349,7 @@ export class CheckpointDirectory {
     const runs = request.ranks === "running";
     this.unpin();
     const snapshot = (runs ? null : this.#snapshot) ?? this.#begin(request.generation, pids);
-    const chosen = this.#choose(request, snapshot);
+    const chosen = this.#choose(request, snapshot, "pinned");
     if (chosen === null) return "saving";
     const { changedAt } = this.#detector;
     const changed = snapshot
@@ -332,7 +368,7 @@ export class CheckpointDirectory {
     if (runs && (changedAt !== request.revision || this.#hasMaps || changed.some(mayChangeUnseen)))
       return "busy";
     if (request.ranks !== "frozen, last" && changed.some(isHalfWritten)) return "busy";
-    this.#hold(snapshot, chosen.entries, open);
+    this.#hold(snapshot, chosen, open);
     this.#rescan();
     return this.#detector.changedAt === changedAt ? "pinned" : "busy";
   }
@@ -348,20 +384,22 @@ export class CheckpointDirectory {
    *
    * @throws FileChanged
    */
-  capture(request: StoreRequest, pids: readonly number[], onBytes: (bytes: number) => void): Capture | null {
+  capture(
+    request: StoreRequest,
+    pids: readonly number[],
+    onBytes: (bytes: number) => void,
+  ): DirectoryCapture | null {
     try {
-      let isSaving = false;
       let grownPath = "";
       if (!request.isPinned) {
         this.unpin();
         const snapshot = this.#begin(request.generation, pids);
-        const chosen = this.#choose(request, snapshot);
+        const chosen = this.#choose(request, snapshot, "running");
         if (chosen === null) return null;
-        ({ isSaving } = chosen);
-        if (request.at === "mark") grownPath = this.#findGrownSinceMark(chosen.entries);
-        this.#hold(snapshot, chosen.entries, null);
+        this.#hold(snapshot, chosen, null);
       }
       if (this.#pin === null || this.#snapshot?.generation !== request.generation) return null;
+      if (request.at === "mark") grownPath = this.#findGrownSinceMark(this.#pin.listing);
       if (request.at === "named") grownPath = this.#named?.grownPath ?? "";
       const { store, attempt, lanes = 1 } = this.#options;
       const target = {
@@ -376,7 +414,9 @@ export class CheckpointDirectory {
         new CaptureLanes(target, lanes, onBytes),
       );
       this.#unsteady.clear();
-      return { ...capture, isSaving, grownPath, unreadablePath: shownPath(this.#unreadable[0] ?? "") };
+      const unreadablePath = shownPath(this.#unreadable[0] ?? "");
+      const [{ isSaving, keepsSave }, saveNamesJson] = [this.#pin, JSON.stringify(this.#watch.names)];
+      return { ...capture, isSaving, grownPath, unreadablePath, keepsSave, saveNamesJson };
     } catch (error) {
       if (error instanceof FileChanged) this.#unsteady.add(error.path);
       this.#snapshot?.discard();
@@ -479,7 +519,7 @@ export class CheckpointDirectory {
   /** @param open the files that the job can write; null if the snapshot is of no exact instant */
   #hold(
     snapshot: DirectorySnapshot,
-    listing: readonly Scanned[],
+    { entries: listing, ...facts }: Chosen,
     open: ReturnType<typeof findOpenForWriting> | null,
   ): void {
     const { store, attempt } = this.#options;
@@ -494,7 +534,7 @@ export class CheckpointDirectory {
     );
     const files = new PinnedFiles(this.#ownFolder(), join(store, "trees", `${attempt}.pinned`), [...toRead]);
     const gone = [...this.#renames.successors].filter(([path]) => !this.#listing.has(path));
-    this.#pin = { listing, toRead, files, mapped, gone, isExact: open !== null };
+    this.#pin = { listing, toRead, files, mapped, gone, isExact: open !== null, ...facts };
     if (open === null) return;
     for (const scanned of [...toRead].toSorted((a, b) => a.size - b.size)) {
       const { path, size } = scanned;
@@ -520,24 +560,42 @@ export class CheckpointDirectory {
   }
 
   #choose(
-    { at, version }: CaptureRequest,
+    { at, version, isDeclared }: CaptureRequest,
     snapshot: DirectorySnapshot,
-  ): { readonly entries: readonly Scanned[]; readonly isSaving: boolean } | null {
+    directory: "pinned" | "running",
+  ): Chosen | null {
     const listing = this.#rescan();
     const wasThere = (path: string): boolean => snapshot.before(path) !== undefined;
     checkUnreadable(this.#unreadable, wasThere);
     if (at === "named" && this.#named?.observe().version !== version) return null;
-    if (at !== "mark") {
-      const isOver = at === "quiet" && this.#detector.activeAt !== version;
-      return isOver ? null : { entries: this.#sort(listing), isSaving: false };
-    }
-    const { isLog } = this.#detector;
-    const { markedAt } = this.#scan;
-    const entries = finishedAtMark(this.#sort(listing), markedAt, isLog, wasThere);
-    // A scan is no instant: the job may just be deleting an old checkpoint.
-    const again = this.#rescan();
-    if (again !== listing && entries.some(({ path }) => !again.has(path) && !isLog(path))) return null;
-    return { entries, isSaving: again.values().some((one) => one.ctimeMs > markedAt && !isLog(one.path)) };
+    if (at === "quiet" && this.#detector.activeAt !== version) return null;
+    if (at === "mark") return this.#chooseAtTouch(listing, wasThere, directory);
+    if (isDeclared === true)
+      this.#watch.noteDeclared((at === "named" && this.#named?.match?.ctimeMs) || Infinity);
+    return { entries: this.#sort(listing), isSaving: false, keepsSave: this.#watch.keepsSave };
+  }
+
+  /** The directory of the touch, or else all of it. @throws FileChanged if the mark is missed */
+  #chooseAtTouch(
+    listing: Listing,
+    wasThere: (path: string) => boolean,
+    directory: "pinned" | "running",
+  ): Chosen | null {
+    const isLog = (path: string): boolean => this.#detector.isLog(path) || !mayBeSave(path);
+    const [{ markedAt }, { activeAt }, { touch }] = [this.#scan, this.#detector, this.#watch.observe()];
+    if (touch === "missed") throw new FileChanged(this.#watch.changedPath ?? "");
+    const all = this.#sort(listing);
+    const entries = touch === "changed" ? all : finishedAtMark(all, markedAt, isLog, wasThere);
+    // A scan is no instant, and only a pin proves that nothing has changed during it.
+    const again = directory === "pinned" ? listing : this.#rescan();
+    const hasMoved =
+      touch === "changed"
+        ? this.#detector.activeAt !== activeAt
+        : again !== listing && entries.some(({ path }) => !again.has(path) && !isLog(path));
+    if (hasMoved) return null;
+    if (this.#scan.markedAt === markedAt) this.#watch.noteTouchTaken();
+    const isLater = ({ path, ctimeMs }: Scanned): boolean => ctimeMs > markedAt && !isLog(path);
+    return { entries, isSaving: touch !== "changed" && again.values().some(isLater), keepsSave: false };
   }
 
   #sort(listing: Listing): readonly Scanned[] {
@@ -567,7 +625,8 @@ export class CheckpointDirectory {
     this.#hasScanned = true;
     if (at - this.#detector.activeAt >= SHORT_QUIET_MS)
       this.#saves.notePause(listing, () => findOpenForWriting(this.#pids));
-    if (this.#named?.take(listing, at, this.#pids)) this.#saves.noteMatch(listing);
+    if (this.#named?.take(listing, at, this.#pids, this.#detector.isLog)) this.#saves.noteMatch(listing);
+    this.#watch.take(listing, markedAt, this.#pids);
     if (listing !== this.#listing) this.#sorted = null;
     this.#listing = listing;
     if (this.#options.hasPeers) this.#renames.follow(this.#options.folder, listing);

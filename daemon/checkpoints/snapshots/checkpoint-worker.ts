@@ -38,7 +38,8 @@ interface Merge {
   readonly marks: { readonly isSaving: boolean } | null;
 }
 
-export type MergedTree = Comparison & Split;
+/** `isUneven`: it lacks a save that only some nodes have finished. */
+export type MergedTree = Comparison & Split & { readonly isUneven?: boolean };
 
 const soleNode = new SoleNode();
 let opened: CheckpointDirectory | null = null;
@@ -71,8 +72,9 @@ export const calls = {
     input: WorkerDirectory & {
       readonly except: "known logs" | "all logs";
       readonly openAtNotice: readonly string[];
+      readonly noticeAt: number | undefined;
     },
-  ) => open(input).findLastWrites(input.except, input.openAtNotice),
+  ) => open(input).findLastWrites(input.except, input.openAtNotice, input.noticeAt),
 
   pin: (input: WorkerDirectory & PinRequest & Writers) => open(input).pin(input, input.pids),
 
@@ -105,7 +107,8 @@ export const calls = {
     const level = marks === null ? nodes : levelNodes(nodes, marks.isSaving);
     if (level === null) return null;
     const split = splitIntoParts(tree, level);
-    return split && { ...split, ...compareNodes(level) };
+    const isUneven = level.some((entries, node) => entries.length !== nodes[node]?.length);
+    return split && { ...split, ...compareNodes(level), isUneven };
   },
 };
 

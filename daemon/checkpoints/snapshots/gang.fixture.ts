@@ -5,12 +5,18 @@ import { StoredTree } from "../../artifacts/trees/block-store.ts";
 import { loadBlake3 } from "../../../transfer/digest.ts";
 import { pathOnDisk } from "../../../transfer/manifest.ts";
 import { scanFolder } from "../../artifacts/trees/scan-folder.ts";
-import type { Capture } from "./directory-snapshot.ts";
-import { CheckpointDirectory, type Observation } from "./checkpoint-directory.ts";
+import type { SaveName } from "../../../model/job/checkpoint.ts";
+import { CheckpointDirectory, type DirectoryCapture, type Observation } from "./checkpoint-directory.ts";
 import { levelNodes } from "./marks.ts";
 import { mergeNodes, RESTORED, type NodeEntry } from "../gang/merge.ts";
 import type { RestoreSource } from "../restoring/restore-directory.ts";
-import { decideSnapshot, hasChanged, type NodeObservation } from "../gang/snapshot-policy.ts";
+import {
+  decideSnapshot,
+  hasChanged,
+  holdsAll,
+  needsPin,
+  type NodeObservation,
+} from "../gang/snapshot-policy.ts";
 
 await loadBlake3();
 
@@ -23,11 +29,12 @@ export class TestGang implements Disposable {
   /** The id of the newest checkpoint. */
   newest: string | null = null;
   /** Of the newest snapshot. */
-  captures: readonly Capture[] = [];
+  captures: readonly DirectoryCapture[] = [];
   readonly #size: number;
   /** The processes that write on any node. */
   pids: readonly number[] = [];
   exclude: readonly string[] | undefined;
+  saveNames: readonly SaveName[] | undefined;
   /** Its folder is on tmpfs for speed alone, and stands for a disk. */
   rereads: boolean | undefined = false;
   #now = 0;
@@ -36,6 +43,7 @@ export class TestGang implements Disposable {
   #generation = RESTORED;
   #nodes: CheckpointDirectory[] = [];
   #taken: readonly NodeObservation[] = [];
+  #marked: readonly NodeObservation[] = [];
 
   constructor(size: number, ship: (gang: TestGang) => void = ignore) {
     this.#size = size;
@@ -57,7 +65,7 @@ export class TestGang implements Disposable {
 
   restartDaemons(): void {
     this.#sameAt = this.#now;
-    this.#taken = [];
+    [this.#taken, this.#marked] = [[], []];
     this.#nodes = Array.from({ length: this.#size }, (_, node) => {
       const [folder, attemptDir, mark] = [
         this.path(node, ""),
@@ -74,6 +82,7 @@ export class TestGang implements Disposable {
         folder,
         mark,
         exclude: this.exclude,
+        saveNames: this.saveNames,
       };
       return new CheckpointDirectory(options, () => this.#now);
     });
@@ -103,16 +112,20 @@ export class TestGang implements Disposable {
   }
 
   observe(node: number): Observation {
-    return this.#nodes[node]!.observe(true);
+    return this.#nodes[node]!.observe(true, {
+      pids: this.pids,
+      hasSucceeded: false,
+      haveSaversExited: false,
+    });
   }
 
   /** Scans now and after this time, and takes a snapshot if one is due. Returns whether there is a new checkpoint. */
   pass(ms: number, duringCopy: () => void = ignore): boolean {
     this.#now += 1;
-    for (const node of this.#nodes) node.observe(true);
+    for (const node of this.#nodes.keys()) this.observe(node);
     this.#now += ms;
-    const nodes = this.#nodes.map((node) => ({
-      ...node.observe(true),
+    const nodes = this.#nodes.map((_, node) => ({
+      ...this.observe(node),
       ranks: "running" as const,
       cutOffMs: 0,
     }));
@@ -121,13 +134,21 @@ export class TestGang implements Disposable {
       automatic: true,
       nodes,
       taken: this.#taken,
+      marked: this.#marked,
       pendingMs: 0,
       staleMs: this.#now - this.#sameAt,
     });
     if (decision.kind !== "snapshot") return false;
     const generation = this.#generation + 1;
-    const isPinned = !decision.at.includes("mark");
-    const requests = nodes.map((seen, index) => ({ ...seen, generation, at: decision.at[index]!, isPinned }));
+    const isPinned = needsPin(nodes, decision);
+    const isDeclared = decision.declaredBy !== undefined;
+    const requests = nodes.map((seen, index) => ({
+      ...seen,
+      generation,
+      at: decision.at[index]!,
+      isPinned,
+      isDeclared,
+    }));
     // The writers stand still during this call.
     for (const [index, node] of isPinned ? this.#nodes.entries() : [])
       if (node.pin({ ...requests[index]!, ranks: "running" }, this.pids) !== "pinned")
@@ -144,7 +165,9 @@ export class TestGang implements Disposable {
         )
       : all;
     if (level === null) return false;
-    [this.#taken, this.#sameAt] = [nodes, this.#now];
+    if (decision.declaredBy === "mark") this.#marked = nodes;
+    if (holdsAll(nodes, decision)) this.#taken = nodes;
+    this.#sameAt = this.#now;
     if (!captures.some(({ isNew }) => isNew)) return false;
     const merged = [...mergeNodes(level)];
     const id = new StoredTree(this.store, "merge").create().writeManifest(merged);

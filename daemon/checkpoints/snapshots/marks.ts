@@ -1,5 +1,6 @@
 import type { Scanned } from "../../artifacts/trees/scan-folder.ts";
 import { RESTORED, withParents, type LiveEntry, type NodeEntry } from "../gang/merge.ts";
+import { DRAFT, isBeforeMark } from "../watching/since-touch.ts";
 import { FileChanged } from "./pinned-files.ts";
 
 /**
@@ -14,11 +15,10 @@ export function finishedAtMark(
   isLog: (path: string) => boolean,
   wasThere: (path: string) => boolean,
 ): readonly Scanned[] {
-  return withParents(entries, ({ path, kind, size, ctimeMs, birthtimeMs }) => {
-    if (/\.tmp(?:\/|$)/.test(path)) return false;
-    // Clocks of file systems tick every few ms. An empty entry with the time of the mark begins the next save.
-    const isOlder = ctimeMs < markedAt || (ctimeMs === markedAt && (size > 0 || kind === "link"));
-    if (isOlder || isLog(path)) return true;
+  return withParents(entries, (entry) => {
+    const { path, kind, ctimeMs, birthtimeMs } = entry;
+    if (DRAFT.test(path)) return false;
+    if (isBeforeMark(entry, ctimeMs, markedAt) || isLog(path)) return true;
     const existed = wasThere(path) || (birthtimeMs > 0 && birthtimeMs < markedAt);
     if (existed && kind !== "folder") throw new FileChanged(path);
     return false;

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { TMP_FOLDER_NAME } from "../../../launch/layout.ts";
@@ -17,15 +18,28 @@ import { asUser, runAs } from "../../executor/run-as.ts";
 import type { CallContext } from "../../workers/worker-calls.ts";
 import { NICE, WorkerProcess } from "../../workers/worker-process.ts";
 import { downloadCheckpoint } from "../restoring/bucket-import.ts";
-import type { Observation, PinOutcome, PinRequest, StoreRequest } from "./checkpoint-directory.ts";
+import type {
+  DirectoryCapture,
+  Observation,
+  PinOutcome,
+  PinRequest,
+  StoreRequest,
+} from "./checkpoint-directory.ts";
 import type { calls, WorkerDirectory } from "./checkpoint-worker.ts";
-import type { Capture } from "./directory-snapshot.ts";
 import { FREEZE_MS_MAX } from "../gang/pin-gang.ts";
 import { SHORT_QUIET_MS } from "../watching/quiet-times.ts";
+import { isAfterNotice } from "../watching/save-on-notice.ts";
+import type { SaveObservation } from "../watching/save-watch.ts";
 import type { Restore } from "../restoring/restore-directory.ts";
 import type { NodeObservation } from "../gang/snapshot-policy.ts";
 import { listExclusions } from "./exclusions.ts";
-import { describeEnd, hasLeftNoHalfSave, QUIET_BEFORE_SIGTERM_MS, type NodeEnd } from "../last-save.ts";
+import {
+  describeEnd,
+  hasLeftNoHalfSave,
+  mayHaveCutSave,
+  QUIET_BEFORE_SIGTERM_MS,
+  type NodeEnd,
+} from "../last-save.ts";
 import { findMarking } from "../../../model/job/declared-saves.ts";
 
 /** The order to stop reaches the nodes of a gang within this time of each other. */
@@ -42,6 +56,8 @@ export class WatchedDirectory {
   readonly #worker = new WorkerProcess<typeof calls>("checkpoint");
   /** When (`performance.now`) the ranks got SIGTERM. */
   #stop: Promise<number> | null = null;
+  /** The same in Unix ms. */
+  #stoppingSince = Infinity;
   /** With the facts of its end, once the ranks have ended. */
   #ended: AssignedEntry | null = null;
   #endedAt = 0;
@@ -52,8 +68,8 @@ export class WatchedDirectory {
   readonly place: CheckpointLocation;
   /** When the present freeze ends by itself; null for none. */
   #thawsAt: number | null = null;
-  /** Finding the open files has a cost, and only marks that may be named or lapse need them. */
-  readonly #needsWriters: boolean;
+  /** Finding the open files has a cost, and only a job with marks needs them. */
+  #needsWriters: boolean;
   readonly #lanes: Lanes;
   /** From the order to stop on, nothing yields to the ranks. */
   readonly #hurries = new DisposableStack();
@@ -91,6 +107,7 @@ export class WatchedDirectory {
       namedMark: spec.checkpointMark,
       rerunnable: canRerun(spec) ? entry.job : undefined,
       namedSinceMs: entry.notice?.at,
+      saveNames: attempt.from?.saveNames,
       exclude: listExclusions(entry.spec, attemptDir, folder),
       ...own,
     };
@@ -170,6 +187,7 @@ export class WatchedDirectory {
       ...seen,
       ending: this.isStopping ? "stopped" : "",
       ...end,
+      save: this.#describeSave(seen, end),
       ranks,
       restored,
       cutOffMs: cutOffAt === null ? 0 : performance.now() - cutOffAt,
@@ -201,7 +219,7 @@ export class WatchedDirectory {
   capture(
     { bytes, ...request }: StoreRequest & { readonly bytes: number },
     context: Partial<CallContext>,
-  ): Promise<Capture | null> {
+  ): Promise<DirectoryCapture | null> {
     this.#largestSaveBytes = Math.max(this.#largestSaveBytes, bytes);
     this.#progress = bytes < LARGE_SAVE_BYTES ? null : new ProgressMeter(bytes);
     const onBytes = (more: number): void => this.noteSent(request.journal ? 0 : more);
@@ -239,6 +257,7 @@ export class WatchedDirectory {
       if ((seen?.quietMs ?? 0) - (performance.now() - at) < QUIET_BEFORE_SIGTERM_MS) this.#cutOffAt = at;
       return at;
     };
+    this.#stoppingSince = Math.min(this.#stoppingSince, Date.now());
     await (this.#stop ??= look(performance.now()));
   }
 
@@ -257,12 +276,22 @@ export class WatchedDirectory {
     this.#hurries.dispose();
   }
 
+  /** A save at SIGTERM may have names of its own, so it is begun until a mark or the savers' exit codes say otherwise. */
+  #describeSave({ save, markedAt }: Observation, end: NodeEnd | null): SaveObservation | null {
+    const noticeAt = this.#ended?.notice?.at ?? this.#stoppingSince;
+    const mayBeSaving = end === null ? this.isStopping : mayHaveCutSave(end);
+    if (!save || !mayBeSaving) return save ?? null;
+    const isMissed = save.touch === "changed" && !isAfterNotice(markedAt, noticeAt);
+    return { ...save, isBegun: true, touch: isMissed ? "missed" : save.touch };
+  }
+
   async #describeEnd(entry: AssignedEntry, { markedAt }: Observation): Promise<NodeEnd> {
     const writes = await this.#worker.call("findLastWrites", {
       ...this.#directory,
       // A program without a handler writes its status file until the signal kills it.
       except: entry.savers === "exited" ? "known logs" : "all logs",
       openAtNotice: entry.notice?.open ?? [],
+      noticeAt: entry.notice?.at,
     });
     return describeEnd(entry, writes, markedAt);
   }
@@ -270,10 +299,12 @@ export class WatchedDirectory {
   /** Ranks may be frozen in the middle of a save, so a directory is quiet only for as long as they run. */
   async #look(isFresh: boolean): Promise<Observation> {
     const exits = this.#ended?.exits ?? [];
+    this.#needsWriters ||= existsSync(this.place.mark);
     const seen = await this.#worker.call("observe", {
       ...this.#directory,
       isFresh,
       pids: this.#needsWriters ? this.place.pids() : [],
+      haveSaversExited: this.#ended?.savers === "exited",
       hasSucceeded:
         exits.some(({ endedBy }) => endedBy === "itself") && exits.every(({ code }) => code === 0),
     });

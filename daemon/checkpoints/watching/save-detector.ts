@@ -76,6 +76,12 @@ export class SaveDetector {
 
   readonly isLog = (path: string): boolean => isKnownLog(path) || this.#tracked.get(path)?.isLog === true;
 
+  /** Whether it is a log that is rewritten, not appended to. */
+  isStatus(path: string): boolean {
+    const tracked = this.#tracked.get(path);
+    return tracked?.isLog === true && tracked.rewrites.count >= STATUS_REWRITES;
+  }
+
   /**
    * @param markedAt the time of the job's mark; 0 for none
    * @param onWrite gets each entry of a save that was created or rewritten

@@ -15,6 +15,8 @@ export interface LastWrites {
   readonly anyAt: number;
   /** Without the files that were open at the order to stop. A handler that only exits flushes those of a save in progress. */
   readonly ofSaveAt: number;
+  /** All that the last declared save had was written again after the order to stop. */
+  readonly hasSavedAgain?: boolean;
 }
 
 /** @param openAtNotice as in `StopNotice` */

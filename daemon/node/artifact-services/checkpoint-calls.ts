@@ -71,14 +71,31 @@ export function checkpointPeerCalls({
         .observe()
         .catch((error: unknown) => ({ fault: errorMessage(error) })),
     ),
-    PinDirectory: unary(async ({ request: { attempt, action, generation, at, version, revision } }) => ({
-      outcome: await checkpoints.replicated
-        .directory(attempt)
-        .pin(action as PinAction, { generation, version, revision, at: at as CaptureRequest["at"] }),
-    })),
+    PinDirectory: unary(
+      async ({ request: { attempt, action, generation, at, version, revision, isDeclared } }) => ({
+        outcome: await checkpoints.replicated.directory(attempt).pin(action as PinAction, {
+          generation,
+          version,
+          revision,
+          isDeclared,
+          at: at as CaptureRequest["at"],
+        }),
+      }),
+    ),
     CaptureDirectory: unary(
-      async ({ request: { attempt, generation, at, version, isPinned, journal, bytes } }, signal) => {
-        const request = { generation, isPinned, journal, bytes, version, at: at as CaptureRequest["at"] };
+      async (
+        { request: { attempt, generation, at, version, isDeclared, isPinned, journal, bytes } },
+        signal,
+      ) => {
+        const request = {
+          generation,
+          isDeclared,
+          isPinned,
+          journal,
+          bytes,
+          version,
+          at: at as CaptureRequest["at"],
+        };
         return (await checkpoints.replicated.directory(attempt).capture(request, { signal })) ?? {};
       },
     ),

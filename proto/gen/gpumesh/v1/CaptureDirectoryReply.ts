@@ -32,6 +32,14 @@ export interface CaptureDirectoryReply {
    * Some of the new files are weights.
    */
   'hasNewWeights'?: (boolean);
+  /**
+   * It has the save of the last declared snapshot, and nothing of a later one.
+   */
+  'keepsSave'?: (boolean);
+  /**
+   * The names of the node's saves, as a JSON document of the domain model.
+   */
+  'saveNamesJson'?: (string);
 }
 
 export interface CaptureDirectoryReply__Output {
@@ -64,4 +72,12 @@ export interface CaptureDirectoryReply__Output {
    * Some of the new files are weights.
    */
   'hasNewWeights': (boolean);
+  /**
+   * It has the save of the last declared snapshot, and nothing of a later one.
+   */
+  'keepsSave': (boolean);
+  /**
+   * The names of the node's saves, as a JSON document of the domain model.
+   */
+  'saveNamesJson': (string);
 }

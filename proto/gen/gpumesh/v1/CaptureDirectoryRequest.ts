@@ -33,6 +33,10 @@ export interface CaptureDirectoryRequest {
    * How much the job has saved since the last snapshot.
    */
   'bytes'?: (number | string | Long);
+  /**
+   * The snapshot declares a save.
+   */
+  'isDeclared'?: (boolean);
 }
 
 export interface CaptureDirectoryRequest__Output {
@@ -66,4 +70,8 @@ export interface CaptureDirectoryRequest__Output {
    * How much the job has saved since the last snapshot.
    */
   'bytes': (number);
+  /**
+   * The snapshot declares a save.
+   */
+  'isDeclared': (boolean);
 }

@@ -1,6 +1,7 @@
 // Original file: proto/gpumesh/v1/checkpoints.proto
 
 import type { NamedMarkObservation as _gpumesh_v1_NamedMarkObservation, NamedMarkObservation__Output as _gpumesh_v1_NamedMarkObservation__Output } from '../../gpumesh/v1/NamedMarkObservation.ts';
+import type { SaveObservation as _gpumesh_v1_SaveObservation, SaveObservation__Output as _gpumesh_v1_SaveObservation__Output } from '../../gpumesh/v1/SaveObservation.ts';
 
 /**
  * One node's copy of a checkpoint directory.
@@ -64,6 +65,11 @@ export interface DirectoryObservation {
    * How many saves the node has seen since its last match of a named file, or since the start.
    */
   'saveCount'?: (number);
+  'save'?: (_gpumesh_v1_SaveObservation | null);
+  /**
+   * The ended ranks have written all that their last save had again, after the order to stop.
+   */
+  'hasSavedAgain'?: (boolean);
 }
 
 /**
@@ -128,4 +134,9 @@ export interface DirectoryObservation__Output {
    * How many saves the node has seen since its last match of a named file, or since the start.
    */
   'saveCount': (number);
+  'save': (_gpumesh_v1_SaveObservation__Output | null);
+  /**
+   * The ended ranks have written all that their last save had again, after the order to stop.
+   */
+  'hasSavedAgain': (boolean);
 }

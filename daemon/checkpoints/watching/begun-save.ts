@@ -1,0 +1,177 @@
+import { z } from "zod";
+import { saveName, type SaveName } from "../../../model/job/checkpoint.ts";
+import { mayBeSave, RESULT, WEIGHTS } from "../../../transfer/save-names.ts";
+import type { Listing, Scanned } from "../../artifacts/trees/scan-folder.ts";
+import type { ListingChanges } from "./listing-changes.ts";
+import { isShort } from "./named-marks.ts";
+import { countByName, findSave, isWeights, listMainNames, toSaveName } from "./names-of-saves.ts";
+import { isBeforeMark } from "./since-touch.ts";
+
+const lastSave = z.object({
+  /** The time stamp up to which all is part of the last declared save, or of the directory with which the attempt began. */
+  declaredAt: z.number(),
+  /** Those of all saves so far, with the counts of the last one; null if they are not known. */
+  names: z.array(saveName).readonly().nullable(),
+  /** Of each name, the entry that the last save has written last. */
+  lastPaths: z.array(z.string()).readonly(),
+});
+/** All that a restarted daemon needs to go on with a `BegunSave`. */
+export type LastSave = Readonly<z.infer<typeof lastSave>>;
+
+export const UNKNOWN_SAVE: LastSave = { declaredAt: 0, names: null, lastPaths: [] };
+
+export function parseLastSave(text: string): LastSave {
+  return lastSave.parse(JSON.parse(text));
+}
+
+/** @param names as the restored checkpoint has them */
+export function describeRestored(listing: Listing, names: readonly SaveName[] | undefined): LastSave {
+  const declaredAt = listing.values().reduce((at, { ctimeMs }) => Math.max(at, ctimeMs), 0);
+  if (names === undefined) return { ...UNKNOWN_SAVE, declaredAt };
+  const written = new Set(names.flatMap(([name, count]) => (count > 0 ? name : [])));
+  const saves = [...listing.values()].filter(({ path }) => written.has(toSaveName(path)));
+  return { declaredAt, names, lastPaths: listLastPaths(saves) };
+}
+
+/**
+ * Learns the names of a job's saves from its marks, and so tells the next save from other work. A save is begun if such a name
+ * was written since the last declared save, or a file of that save has gone. While the names are unknown, any write counts.
+ */
+export class BegunSave {
+  #last: LastSave;
+  #names: ReadonlySet<string> = new Set();
+  #mainNames: ReadonlySet<string> = new Set();
+  #listing: Listing = new Map();
+  /** The entries that were written since the last declared save, each with the time stamp of its first write. */
+  readonly #written = new Map<string, number>();
+  /** Those of them that have the name of a save. */
+  readonly #named = new Set<string>();
+  #goneWeightsAt = Infinity;
+
+  constructor(last: LastSave) {
+    this.#last = last;
+    this.#keep(last);
+  }
+
+  get last(): LastSave {
+    return this.#last;
+  }
+
+  get hasWeights(): boolean {
+    return this.#mainNames.values().some((name) => WEIGHTS.test(name));
+  }
+
+  /** @param isLog whether the file has only grown since the last declared save, or is a status file */
+  isBegun(isLog: (path: string) => boolean): boolean {
+    const { names, lastPaths } = this.#last;
+    if (lastPaths.some((path) => !this.#listing.has(path))) return true;
+    if (names === null) return this.#written.size > 0;
+    return this.#named.values().some((path) => this.#mainNames.has(toSaveName(path)) || !isLog(path));
+  }
+
+  /** Whether each name of the last save has as many entries and bytes that were written so late. */
+  isRepeated(isLate: (entry: Scanned) => boolean): boolean {
+    const entries = [...this.#named].flatMap((path) => this.#listing.get(path) ?? []);
+    const late = countByName(entries.filter(isLate));
+    const isThere = ([name, count, bytes]: SaveName): boolean => {
+      const [, lateCount = 0, lateBytes = 0] = late.get(name) ?? [];
+      return lateCount >= count && !isShort(lateBytes, bytes);
+    };
+    return this.#last.names?.every(isThere) === true;
+  }
+
+  take({ before, listing, changed, deleted }: ListingChanges): void {
+    const { declaredAt } = this.#last;
+    const isFirst = this.#listing !== before;
+    this.#listing = listing;
+    for (const old of deleted) {
+      if (isWeights(old) && !RESULT.test(old.path))
+        this.#goneWeightsAt = Math.min(this.#goneWeightsAt, this.#written.get(old.path) ?? Infinity);
+      this.#written.delete(old.path);
+      this.#named.delete(old.path);
+    }
+    for (const entry of changed) {
+      const { path, birthtimeMs, ctimeMs } = entry;
+      const stampedAt = findLastWrite(entry);
+      const isWritten = isFirst ? stampedAt > declaredAt : hasOtherContent(before.get(path), entry);
+      if (!isWritten || this.#written.has(path) || !mayBeSave(path)) continue;
+      // A file that was moved or copied here may have older times.
+      const times = [birthtimeMs, stampedAt].filter((at) => at > declaredAt);
+      this.#noteWrite(path, Math.min(ctimeMs, ...times));
+    }
+  }
+
+  /**
+   * The job has touched its mark file. What it has written since may be the next save.
+   *
+   * @param isHeld whether the job keeps the file open, as it does a database
+   */
+  noteTouch(markedAt: number, isHeld: (path: string) => boolean): void {
+    const later = [...this.#written.keys()].flatMap((path) => {
+      const entry = this.#listing.get(path);
+      const at = entry && Math.max(findLastWrite(entry), this.#written.get(path) ?? 0);
+      return entry && at && !isBeforeMark(entry, at, markedAt) ? { path, at } : [];
+    });
+    this.#learn(markedAt, markedAt, isHeld);
+    for (const { path, at } of later) this.#noteWrite(path, at);
+  }
+
+  /**
+   * The directory as it is now is a declared save.
+   *
+   * @param endedAt the time stamp of its named file; what follows that is no sign of the next save
+   */
+  noteDeclared(endedAt: number, isHeld: (path: string) => boolean): void {
+    const at = this.#listing.values().reduce((most, { ctimeMs }) => Math.max(most, ctimeMs), 0);
+    this.#learn(endedAt, at, isHeld);
+    // This node may have no part in the saves.
+    if (this.#last.names === null && endedAt === Infinity) this.#keep({ ...this.#last, names: [] });
+  }
+
+  #learn(endedAt: number, declaredAt: number, isHeld: (path: string) => boolean): void {
+    const writes = [...this.#written].flatMap(([path, firstAt]) => {
+      const entry = this.#listing.get(path);
+      const isKept = entry && isBeforeMark(entry, firstAt, endedAt) && (WEIGHTS.test(path) || !isHeld(path));
+      return isKept ? { entry, firstAt } : [];
+    });
+    const { save, others } = findSave(writes, this.#goneWeightsAt);
+    this.#written.clear();
+    this.#named.clear();
+    this.#goneWeightsAt = Infinity;
+    const stillThere = this.#last.lastPaths.filter((path) => this.#listing.has(path));
+    if (save.length === 0) return this.#keep({ ...this.#last, declaredAt, lastPaths: stillThere });
+
+    const entries = save.map(({ entry }) => entry);
+    const names = new Map(this.#last.names?.map(([name]): [string, SaveName] => [name, [name, 0, 0]]));
+    for (const { entry } of others) names.delete(toSaveName(entry.path));
+    for (const [name, counted] of countByName(entries)) names.set(name, counted);
+    this.#keep({ declaredAt, names: [...names.values()], lastPaths: listLastPaths(entries) });
+  }
+
+  #noteWrite(path: string, at: number): void {
+    this.#written.set(path, at);
+    if (this.#names.size > 0 && this.#names.has(toSaveName(path))) this.#named.add(path);
+  }
+
+  #keep(last: LastSave): void {
+    this.#last = last;
+    this.#names = new Set(last.names?.map(([name]) => name));
+    this.#mainNames = new Set(listMainNames(last.names ?? []));
+  }
+}
+
+/** Not its ctime, which a new hard link or mode changes too. A folder is written when it is created. */
+function findLastWrite({ kind, birthtimeMs, mtimeMs, ctimeMs }: Scanned): number {
+  return kind === "folder" ? birthtimeMs : Math.min(ctimeMs, Math.max(birthtimeMs, mtimeMs));
+}
+
+function hasOtherContent(old: Scanned | undefined, { ino, kind, size, mtimeMs }: Scanned): boolean {
+  return old?.ino !== ino || (kind !== "folder" && (old.size !== size || old.mtimeMs !== mtimeMs));
+}
+
+function listLastPaths(entries: readonly Scanned[]): readonly string[] {
+  const oldestFirst = entries
+    .filter(({ kind }) => kind !== "folder")
+    .toSorted((a, b) => a.mtimeMs - b.mtimeMs);
+  return [...new Map(oldestFirst.map(({ path }) => [toSaveName(path), path])).values()];
+}

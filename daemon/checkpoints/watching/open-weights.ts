@@ -1,0 +1,45 @@
+import { basename } from "node:path";
+import { WEIGHTS } from "../../../transfer/save-names.ts";
+import type { ListingChanges } from "./listing-changes.ts";
+import { isWeights } from "./names-of-saves.ts";
+import type { findOpenForWriting } from "./writers.ts";
+
+/** The weights that a job is in the middle of writing, under any name, or was when their writer ended. */
+export class OpenWeights {
+  /** Each with the processes that had it open at the last listing. */
+  readonly #writers = new Map<string, readonly number[]>();
+  readonly #findOpen: typeof findOpenForWriting;
+
+  constructor(findOpen: typeof findOpenForWriting) {
+    this.#findOpen = findOpen;
+  }
+
+  get paths(): Iterable<string> {
+    return this.#writers.keys();
+  }
+
+  /** @param pids the job's processes */
+  take({ changed, deleted }: ListingChanges, pids: readonly number[]): void {
+    for (const { path } of deleted) this.#writers.delete(path);
+    const paths = new Set([...this.#writers.keys(), ...changed.filter(isWeights).map(({ path }) => path)]);
+    if (paths.size === 0) return;
+    const open = new Map(pids.map((pid) => [pid, this.#findOpen([pid])]));
+    // A job that goes on to other files has not been cut off.
+    const hasGoneOn = changed.some(({ path }) => !this.#writers.has(path));
+    for (const path of paths) {
+      const writers = pids.filter((pid) => {
+        const access = open.get(pid)?.get(basename(path));
+        // A large file that is open in another way is a database or a log.
+        return WEIGHTS.test(path) ? access !== undefined : access === "write";
+      });
+      const hasLostWriter = this.#writers.get(path)?.some((pid) => !open.has(pid)) === true;
+      if (writers.length > 0) this.#writers.set(path, writers);
+      else if (!hasLostWriter || hasGoneOn) this.#writers.delete(path);
+    }
+  }
+
+  /** All that was open has been finished. */
+  clear(): void {
+    this.#writers.clear();
+  }
+}

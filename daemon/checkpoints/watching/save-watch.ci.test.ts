@@ -1,0 +1,124 @@
+import * as fs from "node:fs";
+import { describe, expect, it } from "vitest";
+import { TestGang } from "../snapshots/gang.fixture.ts";
+
+/** One node whose program has saved `step.json` and `model-1.pt`, and marked that. */
+function afterFirstSave(): TestGang {
+  const gang = new TestGang(1);
+  gang.write(0, "step.json", "1");
+  gang.write(0, "model-1.pt", "weights");
+  gang.mark(0);
+  expect(gang.pass(0)).toBe(true);
+  return gang;
+}
+
+const isBegun = (gang: TestGang) => gang.observe(0).save?.isBegun;
+
+describe.each(["runs on", "restarts"])("while the daemon %s", (daemon) => {
+  it.each<[string, boolean, (gang: TestGang) => void]>([
+    ["writes other files", false, (gang) => gang.write(0, "answers/1.json", "a")],
+    ["writes best.pt", false, (gang) => gang.write(0, "best.pt", "w")],
+    ["links its weights", false, (gang) => fs.linkSync(gang.path(0, "model-1.pt"), gang.path(0, "best.pt"))],
+    ["changes their mode", false, (gang) => fs.chmodSync(gang.path(0, "model-1.pt"), 0o400)],
+    ["rewrites the step", true, (gang) => gang.write(0, "step.json", "2")],
+    ["writes the next weights", true, (gang) => gang.write(0, "model-2.pt", "")],
+    ["writes their draft", true, (gang) => gang.write(0, "model-2.pt.tmp", "")],
+    ["deletes its weights", true, (gang) => fs.rmSync(gang.path(0, "model-1.pt"))],
+    ["says that it begins one", true, (gang) => gang.write(0, "../checkpointed.begin", "")],
+  ])("a job that %s after its mark has begun a save: %s", (_, has, act) => {
+    using gang = afterFirstSave();
+    gang.awaitTick();
+    act(gang);
+    if (daemon === "restarts") gang.restartDaemons();
+    expect(isBegun(gang)).toBe(has);
+  });
+});
+
+it("knows the names of the restored save, and else takes any write for a save", () => {
+  using gang = afterFirstSave();
+  for (const saveNames of [JSON.parse(gang.captures[0]!.saveNamesJson), undefined]) {
+    gang.saveNames = saveNames;
+    gang.restart();
+    expect(isBegun(gang)).toBe(false);
+    gang.write(0, "answer", "a");
+    expect(isBegun(gang)).toBe(saveNames === undefined);
+    gang.write(0, "step.json", "2");
+    expect(isBegun(gang)).toBe(true);
+  }
+});
+
+it("ignores hashes in the names of saves", () => {
+  using gang = new TestGang(1);
+  gang.write(0, "run-3fa85f64-5717-4562/model.pt", "w");
+  gang.mark(0);
+  gang.pass(0);
+  gang.write(0, "run-c9bf9e57-abcd-4c89/model.pt", "");
+  expect(isBegun(gang)).toBe(true);
+});
+
+it("takes weights of any name for a save while they are open", async () => {
+  using gang = afterFirstSave();
+  gang.pids = [process.pid];
+  const file = await fs.promises.open(gang.path(0, "best.pt"), "w");
+  expect(isBegun(gang)).toBe(true);
+  await file.close();
+  expect(isBegun(gang)).toBe(false);
+});
+
+it("does not take a database or a log for a part of the save", async () => {
+  using gang = new TestGang(1);
+  gang.pids = [process.pid];
+  await using database = await fs.promises.open(gang.path(0, "runs.db"), "w+");
+  await database.write(Buffer.alloc(2e6));
+  gang.write(0, "rows.csv", "1\n");
+  gang.write(0, "model.pt", "w");
+  gang.mark(0);
+  gang.pass(0);
+  await database.write("changed", 0);
+  gang.write(0, "rows.csv", "1\n2\n");
+  expect(isBegun(gang)).toBe(false);
+});
+
+it("keeps later work in a snapshot that still holds the marked save", () => {
+  using gang = afterFirstSave();
+  gang.write(0, "best.pt", "w");
+  expect(gang.pass(3_000)).toBe(true);
+  expect(gang.captures).toMatchObject([{ keepsSave: true }]);
+  gang.write(0, "step.json", "2");
+  expect(gang.pass(99_000)).toBe(false);
+  gang.restart();
+  expect(gang.files(0)).toEqual({ "step.json": "1", "model-1.pt": "weights", "best.pt": "w" });
+});
+
+it("takes the whole directory at a touch after which older files have changed", () => {
+  using gang = afterFirstSave();
+  gang.write(0, "model-2.pt", "weights");
+  gang.mark(0);
+  gang.write(0, "history.json", "2");
+  fs.rmSync(gang.path(0, "model-1.pt"));
+  expect(gang.pass(0)).toBe(true);
+  gang.restart();
+  expect(gang.files(0)).toEqual({ "step.json": "1", "model-2.pt": "weights", "history.json": "2" });
+});
+
+it("mixes no two instants: marks are missed, and then lapse", () => {
+  using gang = new TestGang(1);
+  const finish = (item: number): void => {
+    gang.write(0, `done/${item}`, "answer");
+    fs.rmSync(gang.path(0, `todo/${item}`));
+  };
+  for (const item of [1, 2, 3, 4, 5]) gang.write(0, `todo/${item}`, "question");
+  gang.observe(0);
+  const passes = [1, 3].map((item) => {
+    finish(item);
+    gang.mark(0);
+    finish(item + 1);
+    return [gang.pass(3_000), gang.observe(0).save?.missedCount];
+  });
+  expect(passes).toEqual([
+    [false, 1],
+    [true, 2],
+  ]);
+  gang.restart();
+  expect(Object.keys(gang.files(0)).toSorted()).toEqual(["done/1", "done/2", "done/3", "done/4", "todo/5"]);
+});
