@@ -7,14 +7,22 @@ import { cliProgram, daemonProgram } from "../../package/programs.fixture.ts";
 import { TestMesh, type TestMeshOptions } from "../harness/test-mesh.ts";
 import { Versions } from "../harness/versions.ts";
 import { SYSTEM_PYTHON } from "../machine.ts";
-import { installRelease, type Release } from "../release/release.ts";
+import { installRelease, releases, type Release } from "../release/release.ts";
 import { IMAGE } from "./starts.ts";
 
 const SLOTS = 64;
 
 export type Addresses = Pick<TestMeshOptions, "host">;
 
-/** A mesh of two nodes with default settings, and its CLI. Both are of this checkout, or of a release. */
+/** The release that `STOPS_RELEASE` names; undefined for this checkout. */
+export function chooseRelease(): Release | undefined {
+  const { STOPS_RELEASE } = process.env;
+  const release = releases.find((version) => version === STOPS_RELEASE);
+  if (release !== STOPS_RELEASE) throw new Error(`STOPS_RELEASE must be one of ${releases.join(", ")}`);
+  return release;
+}
+
+/** A mesh of two or more nodes with default settings, and its CLI. Both are of this checkout, or of a release. */
 export class Site {
   readonly mesh: TestMesh;
   readonly #cli: string;
@@ -24,7 +32,7 @@ export class Site {
   static async start(
     release: Release | undefined,
     hasContainers: boolean,
-    addresses: Addresses,
+    options: Addresses & { readonly daemons?: number },
   ): Promise<Site> {
     await using parts = new AsyncDisposableStack();
     let [daemon, cli] = [daemonProgram, cliProgram];
@@ -34,7 +42,7 @@ export class Site {
       [daemon, cli] = [join(folder, "daemon/main.js"), join(folder, "cli/main.ts")];
     }
     if (hasContainers) await makeImage(parts.adopt(await PrivateEngine.open(), (engine) => engine.close()));
-    const mesh = await TestMesh.start({ daemons: 2, slots: SLOTS, program: () => daemon, ...addresses });
+    const mesh = await TestMesh.start({ daemons: 2, slots: SLOTS, program: () => daemon, ...options });
     parts.defer(() => mesh.stop());
     chmodSync(mesh.dir, 0o755);
     return new Site(mesh, cli, parts.move());

@@ -1,0 +1,219 @@
+import {
+  apply,
+  dateSave,
+  describeContent,
+  describeEntry,
+  isFileOperation,
+  type Entry,
+  type Folder,
+} from "./journal.ts";
+
+/** A save that the next one follows sooner is due only if the mesh has reported it. */
+export const TIME_TO_STORE_MS = 10_000;
+const ENTRIES_SHOWN = 6;
+
+/** One attempt of a job. */
+export interface Run {
+  /** The folder of each rank at the start. */
+  readonly found: readonly Folder[];
+  readonly entries: readonly Entry[];
+  readonly hasLostNode: boolean;
+  /** The time of the newest checkpoint that the mesh had reported on two nodes before the run's end; 0 for none. Unix ms. */
+  readonly replicatedAtMs: number;
+}
+
+export interface History {
+  readonly runs: readonly Run[];
+  readonly marks: boolean;
+  /** Whether the rank's folder is to have the path, if the program has written it. */
+  readonly concerns: (rank: number, path: string) => boolean;
+}
+
+export interface Fault {
+  readonly kind: "no instant" | "save lost" | "half a save" | "work lost" | "server gone";
+  /** It counts from 0. */
+  readonly run: number;
+  readonly detail: string;
+}
+
+/** The folder after an entry, or at the start of a run. */
+interface Instant {
+  readonly folder: Folder;
+  readonly entry?: Entry;
+}
+
+/**
+ * Checks the folder that each run has found against the journal of the runs before. It knows no rule of gpumesh.
+ *
+ * 1. The folder equals one instant of the journal.
+ * 2. That instant is no earlier than the last declared save. After a lost node, only replicated saves count.
+ * 3. If the program marks its saves, the instant is not inside a save.
+ * 4. After a stop or a crash, it is the last instant, unless something of a save was written since the last declared one.
+ *
+ * It excuses three things:
+ *
+ * - A file that the program only appends to may be of a later instant than the rest.
+ * - Rule 3 holds from the first declared save on. Before it, there is nothing to go back to.
+ * - Rule 2 leaves out a save that the next one follows within `TIME_TO_STORE_MS`, unless the mesh has reported it.
+ */
+export function findFault(history: History): Fault | undefined {
+  let past: readonly Instant[] = [];
+  let replicatedAtMs = 0;
+  for (const [index, run] of history.runs.entries()) {
+    const unanswered = run.entries.find(({ kind }) => kind === "no answer");
+    if (unanswered !== undefined && !run.hasLostNode)
+      return {
+        kind: "server gone",
+        run: index,
+        detail: `the program has outlived its server: ${describeEntry(unanswered)}`,
+      };
+    const restored = history.runs[index + 1]?.found;
+    if (restored === undefined) break;
+    replicatedAtMs = Math.max(replicatedAtMs, run.replicatedAtMs);
+    const instants = [...past, ...listInstants(run, restored)];
+    const verdict = checkRestore(history, { ...run, replicatedAtMs }, instants, restored);
+    if (typeof verdict !== "number") return { ...verdict, run: index };
+    past = instants.slice(0, verdict + 1);
+  }
+  return undefined;
+}
+
+function listInstants({ found, entries }: Run, restored: readonly Folder[]): readonly Instant[] {
+  let folder = mergeRanks(found);
+  const instants: Instant[] = [{ folder }];
+  for (const entry of entries) {
+    if (entry.kind === "write") {
+      // A signal or a snapshot may come in the middle of a write.
+      const [stamp, bytes = 0] = restored[entry.rank]?.[entry.path]?.at(-1) ?? [];
+      if (stamp === entry.stamp && bytes < entry.bytes)
+        instants.push({ folder: apply(folder, { ...entry, bytes }, stamp), entry });
+    }
+    if (isFileOperation(entry)) folder = apply(folder, entry, entry.stamp);
+    instants.push({ folder, entry });
+  }
+  return instants;
+}
+
+function mergeRanks(folders: readonly Folder[]): Folder {
+  return Object.fromEntries(folders.toReversed().flatMap((folder) => Object.entries(folder)));
+}
+
+/** Returns the index of the restored instant, if that keeps all rules. */
+function checkRestore(
+  history: History,
+  run: Run,
+  instants: readonly Instant[],
+  restored: readonly Folder[],
+): number | Omit<Fault, "run"> {
+  const differences = instants.map((_, index) => listDifferences(history, instants, index, restored));
+  const matches = [...differences.keys()].filter((index) => differences[index]?.length === 0);
+  const fault = (kind: Fault["kind"], index: number, what: string, other = index) => ({
+    kind,
+    detail: [what, ...describeAround(instants, index), ...(differences[other] ?? [])].join("\n"),
+  });
+  const newest = matches.at(-1);
+  if (newest === undefined) {
+    const counts = differences.map(({ length }) => length);
+    return fault(
+      "no instant",
+      counts.lastIndexOf(Math.min(...counts)),
+      "the folder equals no instant; the nearest is:",
+    );
+  }
+
+  const saves = listSaves(instants);
+  const declared = saves.filter(({ isDeclared }) => isDeclared);
+  const due = declared.findLast(
+    ({ wholeAtMs, nextAtMs }) =>
+      wholeAtMs <= run.replicatedAtMs || (!run.hasLostNode && nextAtMs - wholeAtMs >= TIME_TO_STORE_MS),
+  );
+  if (due !== undefined && newest < due.whole)
+    return fault(
+      "save lost",
+      newest,
+      `the save of #${instants[due.whole]?.entry?.stamp} is due, but the folder is that of:`,
+      due.whole,
+    );
+
+  const guarded = history.marks ? saves.filter(({ begin }) => begin > (declared[0]?.whole ?? Infinity)) : [];
+  const outside = matches.findLast(
+    (index) => !guarded.some(({ begin, whole }) => begin < index && index < whole),
+  );
+  if (outside === undefined)
+    return fault("half a save", newest, "the folder is that of an instant inside a save:");
+
+  // The last operation may not have begun.
+  const last = instants.at(-1)?.entry;
+  const left =
+    last === undefined ? instants.length - 1 : instants.findIndex(({ entry }) => entry === last) - 1;
+  const isBegun = saves.at(-1)?.isDeclared === false;
+  if (!run.hasLostNode && !isBegun && newest < left)
+    return fault("work lost", newest, "no save was begun, but the folder has gone back to:", left);
+  return outside;
+}
+
+interface Save {
+  /** Indexes of instants. */
+  readonly begin: number;
+  /** Infinity if the save was cut. */
+  readonly whole: number;
+  readonly wholeAtMs: number;
+  /** The begin of the next save; Infinity for none. */
+  readonly nextAtMs: number;
+  readonly isDeclared: boolean;
+}
+
+/** The saves of which anything was written. */
+function listSaves(instants: readonly Instant[]): readonly Save[] {
+  const begins = [...instants.keys()].filter(
+    (index) => instants[index]?.entry?.kind === "save begins" && instants[index + 1]?.entry !== undefined,
+  );
+  return begins.map((begin, number) => {
+    const next = begins[number + 1] ?? Infinity;
+    const find = (kind: Entry["kind"]) =>
+      instants.findIndex(({ entry }, index) => begin < index && index < next && entry?.kind === kind);
+    const whole = find("save whole");
+    return {
+      begin,
+      whole: whole < 0 ? next : whole,
+      wholeAtMs: whole < 0 ? Infinity : dateSave(instants.slice(begin, whole).map(({ entry }) => entry)),
+      nextAtMs: instants[next]?.entry?.atMs ?? Infinity,
+      isDeclared: find("save declared") >= 0,
+    };
+  });
+}
+
+function listDifferences(
+  { concerns, runs }: History,
+  instants: readonly Instant[],
+  index: number,
+  restored: readonly Folder[],
+): readonly string[] {
+  const expected = instants[index]?.folder ?? {};
+  const isAppended = (path: string) =>
+    runs.some(({ entries }) =>
+      entries.some((entry) => entry.kind === "open" && entry.mode === "append" && entry.path === path),
+    );
+  return restored.flatMap((folder, rank) =>
+    Object.keys({ ...expected, ...folder })
+      .filter((path) => concerns(rank, path))
+      .flatMap((path) => {
+        const [is, was] = [describeContent(folder[path]), describeContent(expected[path])];
+        if (is === was) return [];
+        const isLater =
+          isAppended(path) &&
+          instants.slice(index).some((later) => describeContent(later.folder[path]) === is);
+        return isLater ? [] : `  rank ${rank} found ${path}: ${is.slice(-120)}, not ${was.slice(-120)}`;
+      }),
+  );
+}
+
+function describeAround(instants: readonly Instant[], index: number): readonly string[] {
+  const first = Math.max(0, index - ENTRIES_SHOWN / 2);
+  return instants
+    .slice(first, index + ENTRIES_SHOWN / 2 + 1)
+    .map(
+      ({ entry }, offset) =>
+        `${first + offset === index ? "> " : "  "}${entry ? describeEntry(entry) : "the start of a run"}`,
+    );
+}
