@@ -11,6 +11,8 @@ const GUESS = { kind: "quiet", hasNewWeights: true } as const;
 const LABELS = {
   mark: { kind: "quiet", declaredAt: 1, declaredBy: "mark" },
   promised: { kind: "quiet", declaredAt: 1, declaredBy: "exit", onNotice: true, marking: "active" },
+  /** The marked save, with later files. */
+  later: { kind: "minor", declaredAt: 1, declaredBy: "mark", marking: "active" },
   guess: GUESS,
   unmarked: { ...GUESS, marking: "active" },
   logs: { kind: "minor", marking: "active" },
@@ -112,6 +114,7 @@ it.each<[readonly (readonly Label[])[], string]>([
   [[["mark", "mark"], []], "mark 1.2"],
   [[["mark", "mark"], ["unmarked"]], "mark 1.2"],
   [[["guess", "promised"], []], "promised 1.2"],
+  [[["guess", "mark", "later"], []], "later 1.3"],
 ])("after %j, a failed start is an ordinary failure, and the job keeps %s", (attempts, name) => {
   const { cluster, id, chosen } = withSnapshots(...attempts);
   const exits = [{ command: "task-0", code: 1, endedBy: "itself", reason: null }] as const;
