@@ -16,8 +16,12 @@ export const LIMITS = {
 
   /** An unmarked save is a guess, although it was promised. If the job resumes from its mark, the user is told. */
   hidesExitCode: ({ start, nodes }) =>
-    start.startsWith("trap") || start === "ray task" || (start.startsWith("torchrun") && nodes === "two"),
+    start.startsWith("trap") ||
+    start === "above its engine" ||
+    start === "ray task" ||
+    (start.startsWith("torchrun") && nodes === "two"),
 
-  /** The script has asked for that. */
-  runsNextCommand: ({ start }) => start === "trap that returns",
+  /** The script has asked for that, or the save outlasts the half of the grace period for which an unknown engine waits. */
+  runsNextCommand: ({ start, ending }) =>
+    start === "trap that returns" || (start === "above its engine" && ending === "killed"),
 } satisfies Record<string, (row: Row) => boolean>;

@@ -56,6 +56,51 @@ subprocess.run("${TRAIN}".split(), check=True)
 subprocess.run("${NEXT}", shell=True)
 `;
 const READING_DRIVER = DRIVER.replace("check=True", "check=True, stdout=subprocess.PIPE");
+/** As `pixi run` does, it catches SIGTERM only to pass it on. */
+const PIXI = `#!${SYSTEM_PYTHON}
+import signal, subprocess, sys
+child = subprocess.Popen(sys.argv[2:])
+signal.signal(signal.SIGTERM, lambda *_: child.terminate())
+sys.exit(child.wait())
+`;
+/** At SIGTERM, it hangs up, and takes a second to exit. */
+const SERVER = `import os, signal, socket, sys, time
+
+def serve(line):
+    signal.signal(signal.SIGTERM, lambda *_: (line.close(), time.sleep(1), os._exit(0)))
+    time.sleep(1e6)
+
+if __name__ == "__main__":
+    port = socket.create_server(f"\\0stops-{sys.argv[1]}", family=socket.AF_UNIX)
+    serve(port.accept()[0])
+`;
+/** Trains with the server `$SERVER`, or else with a child as its engine. It takes their end for that of its work. */
+const CLIENT = `import multiprocessing, os, runpy, socket, sys, threading, time
+from server import serve
+
+def watch():
+    line.recv(1)
+    if not is_over:
+        os.system("${NEXT}")
+
+if "SERVER" in os.environ:
+    line = socket.socket(socket.AF_UNIX)
+    while line.connect_ex("\\0stops-" + os.environ["SERVER"]):
+        time.sleep(0.1)
+else:
+    line, other_end = socket.socketpair()
+    multiprocessing.get_context("fork").Process(target=serve, args=(other_end,), daemon=True).start()
+    other_end.close()
+is_over = False
+threading.Thread(target=watch, daemon=True).start()
+sys.argv.pop(0)
+try:
+    runpy.run_path(sys.argv[0])
+finally:
+    is_over = True
+`;
+const SERVED = { "server.py": SERVER, "client.py": CLIENT };
+const TRAIN_SERVED = `${SYSTEM_PYTHON} -B client.py ${PROGRAM}`;
 const RAY_TASK = `import os, ray, runpy, sys
 from ray.util.scheduling_strategies import NodeAffinitySchedulingStrategy
 
@@ -88,6 +133,13 @@ export const STARTS = {
     line: `${SYSTEM_PYTHON} driver.py`,
     files: { "driver.py": READING_DRIVER },
   },
+  pixi: { group: "parents", line: andNext(`./pixi run ${TRAIN}`), files: { pixi: PIXI } },
+  "beside its server": {
+    group: "parents",
+    line: SCRIPT.line,
+    files: { ...SERVED, "run.sh": script(`SERVER=$$ ${TRAIN_SERVED}`, `${SYSTEM_PYTHON} server.py $$ &`) },
+  },
+  "above its engine": { group: "parents", line: andNext(TRAIN_SERVED), files: SERVED },
   sbatch: { group: "parents", files: { "job.sbatch": script(TRAIN, "#SBATCH -n 2") }, ranks: ONE_RANK },
   srun: {
     group: "parents",

@@ -33,12 +33,15 @@ const SAMPLED: readonly Partial<Row>[] = [
   { start: "timeout", ...DIES, marks: "none", moment: "inside a save" },
   { start: "source", ...DIES, storage: "shared storage", moment: "inside a save" },
   { start: "mpi with long script name", nodes: "two", ...UNMARKED },
+  { start: "above its engine" },
   { start: "background", onStop: "onPreempt", ...UNMARKED },
 
   { ...DIES, moment: "just after a save", cause: "crash" },
   { start: "srun", nodes: "two", storage: "shared folder", ...UNMARKED, cause: "requeue" },
   { start: "sbatch", marks: "file", cause: "time limit", ending: "error" },
   { start: "script", ...UNMARKED, onStop: "saves", cause: "cancel and resume" },
+  { start: "beside its server", ...DIES, cause: "requeue" },
+  { start: "pixi", ...UNMARKED, cause: "requeue" },
   { start: "trap that returns", marks: "file", cause: "requeue" },
 
   { start: "script", ...UNMARKED, ...RESTARTS },

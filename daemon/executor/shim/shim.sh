@@ -307,5 +307,6 @@ restore_deadline() {
 
 . "${0%/*}/group.sh"
 . "${0%/*}/freezer.sh"
+. "${0%/*}/connections.sh"
 . "${0%/*}/stop.sh"
 main "$1"; exit

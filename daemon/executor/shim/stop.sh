@@ -2,7 +2,8 @@
 # How a guard stops its command within the grace period. docs/internals/execution.md has the reasons.
 #
 #   1. Whatever waits for a saver is suspended, so that it starts no next command, and leaves the saver's exit code to us.
-#   2. The savers get TERM: the processes that catch it.
+#      So is each program that serves no saver, because that saver may be its server.
+#   2. The savers get TERM: the processes that catch it. One that serves another saver gets it when that has ended.
 #   3. When they have ended, the other programs get TERM.
 #   4. When they have ended on all nodes, the held processes get TERM: suspended ones, launchers and services.
 #
@@ -25,8 +26,9 @@ advance_stop() {
   # A process may have started after the others were sorted. One that a trap has started is left to that trap.
   if [ -z "$stop_phase" ] || { [ "$stop_phase" = over ] && ! is_any_running $asked; }; then
     sort_group
-    echo $suspended >"$dir/suspended"
-    [ -z "$suspended" ] || kill -s STOP $suspended
+    find_servers_and_bystanders
+    echo $suspended $bystanders >"$dir/suspended"
+    [ -z "$suspended$bystanders" ] || kill -s STOP $suspended $bystanders
     begin_phase suspending
   fi
   if [ "$stop_phase" = suspending ]; then
@@ -34,19 +36,23 @@ advance_stop() {
     are_all_stopped $suspended || [ "$now" -ge "$((phase_began + SUSPEND_MAX))" ] || return 0
     running_savers="$running_savers $savers $traps"
     record_savers
-    ask $savers $traps
+    half_time=$(((now + kill_at) / 2))
+    ask_savers
+    ask $traps
     # A running cluster of Ray kills the workers of a driver that has exited, even those that save.
     [ -z "$ray_workers" ] || ask $(except "$ray_jobs" $services)
     begin_phase saving
   fi
   record_savers
   if [ "$stop_phase" = saving ]; then
+    ask_savers
     ! is_any_running $(except "$blocked" $savers) || return 0
     # A shell runs its trap only when the program that it waits for has ended.
     for other in $(except "$(list_helpers_in_use)" $others); do
       ! is_hidden_by_trap "$other" || has "$codes" unknown || codes="$codes unknown"
       ask_parents_first "$other"
     done
+    echo $suspended >"$dir/suspended"
     record_savers
     begin_phase trapping
   fi
@@ -96,16 +102,65 @@ sort_group() {
     recall "$pid"
     case $role in saver | trap | launcher | mpi | ours) suspend_waiting "$pid" ;; esac
   done
-  savers='' traps='' held='' others='' launchers=''
+  savers='' traps='' held='' others='' helpers='' launchers=''
   for pid in $(except "$suspended $asked" $members); do
     recall "$pid"
     case $role in
       saver) savers="$savers $pid" ;;
       trap) traps="$traps $pid" ;;
       launcher | service) held="$held $pid" ;;
-      helper | other) others="$others $pid" ;;
+      helper) others="$others $pid" helpers="$helpers $pid" ;;
+      other) others="$others $pid" ;;
     esac
     case $role in launcher | mpi) launchers="$launchers $pid" ;; esac
+  done
+}
+
+# Finds who serves a saver, and who does not:
+#   servers     programs that listen and were started with `&`, and all below them; none below a saver or launcher
+#   clients     the savers that are no servers, and do not read a server's output
+#   workers     savers that another saver has started as multiprocessing does; no ranks, which have a port while their parent has none
+#   bystanders  the others that no saver can need
+find_servers_and_bystanders() {
+  servers='' clients='' workers='' bystanders=''
+  [ -n "$savers$helpers" ] || return 0
+  read_open_files $(except "$helpers" $members)
+  set -- $savers $helpers
+  tcp_listeners=$(list_listeners "/proc/$1/net/tcp" "/proc/$1/net/tcp6")
+  listeners=$tcp_listeners$(list_listeners "/proc/$1/net/unix")
+  for pid in $listeners; do
+    # A shell makes its background programs ignore QUIT.
+    read_process "$pid" && [ "$((ignored & QUIT_BIT))" != 0 ] || continue
+    has "$launchers $services" "$pid" || is_below "$savers $launchers $services" "$pid" || servers="$servers $pid"
+  done
+  for pid in $savers $others; do ! is_below "$servers" "$pid" || servers="$servers $pid"; done
+  clients=$(except "$(follow_pipes -w r- $servers) $blocked" $savers)
+
+  needed=$savers
+  for pid in $savers; do
+    for launcher in $launchers; do ! is_below "$launcher" "$pid" || needed="$needed $launcher"; done
+    if ! { read_process "$pid" && has "$savers" "$parent" && is_forked_or_spawned "$pid"; }; then continue; fi
+    { has "$tcp_listeners" "$pid" && ! has "$listeners" "$parent"; } || workers="$workers $pid"
+  done
+
+  piped="$(follow_pipes -w r- $savers $traps $launchers) $(follow_pipes r- -w $savers)"
+  readable=$(list_readable)
+  for pid in $(except "$helpers $servers $piped" $others); do
+    # What copies the output of a batch script ignores TERM, and a trap may run only after a `sleep`.
+    has "$readable" "$pid" && read_process "$pid" && [ "$((ignored & TERM_BIT))" = 0 ] && [ "$name" != sleep ] || continue
+    is_below "$needed $helpers $services" "$pid" || bystanders="$bystanders $pid"
+  done
+}
+
+# Asks each saver that no other saver needs any more. A worker may be what really saves, and a server may be a rank beside
+# others that have a port. So these wait only for half of the grace period.
+ask_savers() {
+  [ "$now" -lt "$half_time" ] || workers='' clients=$(except "$tcp_listeners" $clients)
+  for saver in $(except "$asked" $savers); do
+    recall "$saver"
+    if has "$workers" "$saver" && is_any_running "$parent"; then continue; fi
+    if has "$servers" "$saver" && is_any_running $clients; then continue; fi
+    ask "$saver"
   done
 }
 
@@ -171,9 +226,11 @@ read_role() {
       # PyTorch's DataLoader and Weights & Biases make their program fail if one of these ends
       # (torch/utils/data/_utils/signal_handling.py; wandb/wandb#9963).
       pt_data_worker | wandb-*) role=helper ;;
+      # At TERM, vLLM hands back its open requests unfinished (vllm/v1/engine/core.py, _handle_shutdown).
+      vllm | VLLM::*) role=helper ;;
       # These catch TERM only to pass it on (uv, crates/uv/src/child.rs; timeout(1); sudo(8); make, src/commands.c;
-      # npm, @npmcli/run-script/lib/signal-manager.js).
-      uv | timeout | sudo | make | micromamba | mamba | npm | 'npm '*) role=other ;;
+      # npm, @npmcli/run-script/lib/signal-manager.js; pixi, as run in version 0.69).
+      uv | pixi | timeout | sudo | make | micromamba | mamba | npm | 'npm '*) role=other ;;
       *) [ "$(((caught | masked) & TERM_BIT))" = 0 ] && role=other || role=saver ;;
     esac
     [ "$role" != saver ] || ! is_loader_worker "$1" || role=helper
@@ -194,20 +251,26 @@ recall() {
 }
 
 TERM_BIT=$((1 << 14))
+QUIT_BIT=$((1 << 2))
 ILL_BIT=$((1 << 3))
 # BUS, FPE and SEGV.
 FAULT_BITS=$((1 << 6 | 1 << 7 | 1 << 10))
 
-# Workers have no name before PyTorch 2.5, and in torchdata. But they catch the faults (torch/csrc/DataLoader.cpp), and are
-# forks without exec (PF_FORKNOEXEC) or spawned by multiprocessing. A trainer with faulthandler or UCX catches ILL too. Its forks
-# inherit that, so there the parent decides.
+# Workers have no name before PyTorch 2.5, and in torchdata. But they catch the faults (torch/csrc/DataLoader.cpp). A trainer
+# with faulthandler or UCX catches ILL too. Its forks inherit that, so there the parent decides.
 is_loader_worker() {
-  [ "$((caught & FAULT_BITS))" = "$FAULT_BITS" ] || return 1
-  if [ "$((flags & 0x40))" = 0 ]; then
-    [ "$((caught & ILL_BIT))" = 0 ] && grep -qszx -- --multiprocessing-fork "/proc/$1/cmdline"
-  else
-    [ "$((caught & ILL_BIT))" = 0 ] || (read_process "$parent" && [ "$((caught & TERM_BIT))" != 0 ])
-  fi
+  [ "$((caught & FAULT_BITS))" = "$FAULT_BITS" ] && is_forked_or_spawned "$1" || return 1
+  [ "$((caught & ILL_BIT))" = 0 ] || (is_forked && read_process "$parent" && [ "$((caught & TERM_BIT))" != 0 ])
+}
+
+# Process $1 has just been read.
+is_forked_or_spawned() {
+  is_forked || grep -qszx -- --multiprocessing-fork "/proc/$1/cmdline"
+}
+
+# The process that has just been read has run no exec (PF_FORKNOEXEC).
+is_forked() {
+  [ "$((flags & 0x40))" != 0 ]
 }
 
 # Reads these fields of proc_pid_stat(5). Fails once the process has ended, which takes all of its threads.
@@ -218,7 +281,7 @@ read_process() {
   name=${stat_text#*\(}
   name=${name%\)*}
   set -- ${stat_text##*) }
-  run_state=$1 parent=$2 group=$3 flags=$7 masked=${30} caught=${32} wait_status=${50}
+  run_state=$1 parent=$2 group=$3 flags=$7 masked=${30} ignored=${31} caught=${32} wait_status=${50}
   case $run_state in Z | X) [ "${18}" -gt 1 ] ;; esac
 }
 
@@ -282,7 +345,8 @@ ask() {
     if has "$asked" "$pid" || ! read_process "$pid"; then continue; fi
     asked="$asked $pid"
     kill -s TERM "$pid"
-    [ "$run_state" != T ] || kill -s CONT "$pid"
+    # A bystander's STOP may still be on its way.
+    if [ "$run_state" = T ] || has "$bystanders" "$pid"; then kill -s CONT "$pid"; fi
   done
 }
 

@@ -13,6 +13,7 @@ import signal, sys, time
 def save(*_):
     for step in range(6000 if "slowly" in sys.argv else 15):
         print("saving", step, flush=True)
+        if "reads" in sys.argv: assert sys.stdin.read(100_000)
         time.sleep(0.1)
     print("saved", flush=True)
     sys.exit(3 if "badly" in sys.argv else 0)
@@ -56,6 +57,85 @@ if os.fork() == 0: time.sleep(1000)
 exec(open("save.py").read())
 `;
 
+/** With `catches`, it closes its port at TERM, and takes a second to exit. */
+const SERVER = `
+import os, signal, socket, sys, time
+port = socket.create_server(("127.0.0.1", 0))
+if "catches" in sys.argv: signal.signal(signal.SIGTERM, lambda *_: (port.close(), time.sleep(1), os._exit(0)))
+os.symlink(str(port.getsockname()[1]), "port")
+while True: port.accept()[0].sendall(b"42")
+`;
+
+/** It goes on after a failed request. With `catches`, it makes 15 more requests after TERM. */
+const CLIENT = `
+import os, signal, socket, sys, time
+left = [1e9]
+if "catches" in sys.argv: signal.signal(signal.SIGTERM, lambda *_: left.insert(0, 15))
+if "listens" in sys.argv: port = socket.create_server(("127.0.0.1", 0))
+while not os.path.islink("port"): time.sleep(0.05)
+print("ready", flush=True)
+while left[0] > 0:
+    try: socket.create_connection(("127.0.0.1", int(os.readlink("port")))).recv(2)
+    except OSError: print("no answer", flush=True)
+    left[0] -= 1
+    time.sleep(0.1)
+print("saved", flush=True)
+`;
+
+/** Like a script with vLLM, it needs a child of multiprocessing that ends at TERM. Arguments: start method, child's name, seconds. */
+const ENGINE = `
+import multiprocessing, os, signal, sys, time
+def serve(pipe):
+    signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
+    with open("/proc/self/comm", "w") as name: name.write(sys.argv[2])
+    pipe.send(0)
+    time.sleep(1000)
+def save(*_):
+    time.sleep(float(sys.argv[3]))
+    print("saved" if engine.is_alive() else "no answer", flush=True)
+    os._exit(0)
+if __name__ == "__main__":
+    ours, theirs = multiprocessing.Pipe()
+    engine = multiprocessing.get_context(sys.argv[1]).Process(target=serve, args=(theirs,))
+    engine.start()
+    ours.recv()
+    signal.signal(signal.SIGTERM, save)
+    print("ready", flush=True)
+    time.sleep(1000)
+`;
+
+/** It catches TERM, and only waits for the saver that it has forked, or with `execs` started. Ranks listen. */
+const DEAF_DRIVER = `
+import os, signal, socket, sys
+signal.signal(signal.SIGTERM, lambda *_: None)
+if os.fork(): os.wait(), os._exit(0)
+if "execs" in sys.argv: os.execlp("python3", "python3", "save.py")
+if "listens" in sys.argv: port = socket.create_server(("127.0.0.1", 0))
+exec(open("save.py").read())
+`;
+
+/** Like `pixi run`, it catches TERM only to pass it on. */
+const WRAPPER = `
+import signal, subprocess, sys
+with open("/proc/self/comm", "w") as name: name.write("pixi")
+signal.signal(signal.SIGTERM, lambda *_: child.terminate())
+child = subprocess.Popen(sys.argv[1:])
+sys.exit(child.wait())
+`;
+
+/** Two of these meet before they save, as ranks do. Each needs a TERM of its own. */
+const RANK = `
+import os, signal, socket, sys, time
+port = socket.create_server(("127.0.0.1", 0))
+def meet(place):
+    os.mkdir(place + sys.argv[1])
+    while not (os.path.exists(place + "0") and os.path.exists(place + "1")): time.sleep(0.05)
+signal.signal(signal.SIGTERM, lambda *_: (meet("stop"), print("saved", flush=True), os._exit(0)))
+meet("start")
+print("ready", flush=True)
+time.sleep(1000)
+`;
+
 /** Registers the tests for commands that have work to save when they are told to stop. */
 export function testStopping(open: () => ProcessHarness): void {
   describe("a command that is told to stop", () => {
@@ -70,6 +150,12 @@ export function testStopping(open: () => ProcessHarness): void {
       writeFileSync(join(harness.root, "launch.py"), LAUNCHER);
       writeFileSync(join(harness.root, "load.py"), LOADER);
       writeFileSync(join(harness.root, "pool.py"), POOL);
+      writeFileSync(join(harness.root, "serve.py"), SERVER);
+      writeFileSync(join(harness.root, "ask.py"), CLIENT);
+      writeFileSync(join(harness.root, "engine.py"), ENGINE);
+      writeFileSync(join(harness.root, "deaf.py"), DEAF_DRIVER);
+      writeFileSync(join(harness.root, "wrap.py"), WRAPPER);
+      writeFileSync(join(harness.root, "rank.py"), RANK);
       writeFileSync(
         join(harness.root, "fork.py"),
         'import os\nos.wait() if os.fork() else exec(open("save.py").read())',
@@ -94,6 +180,8 @@ export function testStopping(open: () => ProcessHarness): void {
       return command;
     };
     const saves = (command: CommandSpec): number => harness.output(command).match(/^saved$/gm)?.length ?? 0;
+    const withServer = (line: string): string =>
+      line.replace("SERVE", "python3 serve.py").replace("ASK", "python3 ask.py");
 
     it("does not run between a freeze and a stop without grace period", async () => {
       const script = "trap 'exit 7' TERM; echo ready; until [ -e go ]; do :; done; echo went on";
@@ -118,11 +206,12 @@ export function testStopping(open: () => ProcessHarness): void {
       { how: "under timeout", line: "timeout 900 SAVE; echo went on", savers: [0] },
       { how: "under a script of any name", line: "./finetune_llama_lora SAVE", savers: [0] },
       { how: "under a driver", line: "python3 drive.py SAVE badly", savers: [3], code: 3 },
+      { how: "under a wrapper that passes TERM on", line: "python3 wrap.py SAVE", savers: [0] },
       { how: "beside a loader's worker", line: "python3 load.py; echo went on", savers: [0] },
       {
         how: "beside a worker of its pool",
         line: "python3 pool.py; echo went on",
-        savers: ["unknown", 0],
+        savers: [0, "unknown"],
         code: 143,
       },
       { how: "in a fork with faulthandler", line: "python3 -X faulthandler fork.py", savers: [0] },
@@ -164,6 +253,68 @@ export function testStopping(open: () => ProcessHarness): void {
       expect(harness.output(command)).not.toMatch(/went on|passed on/);
       expect(await harness.executor.wait(part, "task-0")).toMatchObject({ code, savers, endedBy: "stopped" });
     });
+
+    it.each([
+      "SERVE catches & ASK",
+      "SERVE catches & ASK listens",
+      "SERVE catches & ASK & wait",
+      "SERVE catches & python3 launch.py ASK",
+      "SERVE catches & sleep 1000 | ASK",
+      "{ SERVE catches & ASK; } | cat",
+      "SERVE catches & trap 'kill $!' TERM; ASK",
+    ])("lets no client without a handler outlive its server: %s", async (line) => {
+      const command = await start(withServer(line));
+      expect(await harness.executor.endPart(part, 600_000)).toEqual({ kind: "gone" });
+      expect(harness.output(command)).not.toContain("no answer");
+    });
+
+    it.each([
+      "SERVE & ASK catches",
+      "SERVE catches & ASK catches",
+      "SERVE catches & ASK catches & wait",
+      "SERVE catches & python3 launch.py ASK catches listens & wait",
+      "python3 engine.py fork python3 1",
+      "python3 engine.py spawn python3 1",
+    ])("keeps what serves a saver until that has ended: %s", async (line) => {
+      const command = await start(withServer(line));
+      expect(await harness.executor.endPart(part, 600_000)).toEqual({ kind: "gone" });
+      expect(harness.output(command)).not.toContain("no answer");
+      expect(saves(command)).toBe(1);
+    });
+
+    it("keeps the engine of vLLM beyond half of the grace period, and does not count its code", async () => {
+      const command = await start("python3 engine.py spawn VLLM::EngineCore 9");
+      await harness.executor.endPart(part, 16_000);
+      expect(saves(command)).toBe(1);
+      expect(await harness.executor.wait(part, "task-0")).toMatchObject({ savers: [0] });
+    });
+
+    it.each(["execs", "listens", "listens & wait"])(
+      "signals a saver at once below a driver that keeps TERM to itself: %s",
+      async (words) => {
+        const command = await start(`python3 deaf.py ${words}`);
+        await harness.executor.endPart(part, 600_000);
+        expect(saves(command)).toBe(1);
+      },
+    );
+
+    it.each([
+      ["python3 deaf.py", 1],
+      ["python3 rank.py 0 & python3 rank.py 1", 2],
+    ])("leaves half of the grace period to a saver that only seems to serve: %s", async (line, count) => {
+      const command = await start(line);
+      await harness.executor.endPart(part, 12_000);
+      expect(saves(command)).toBe(count);
+    });
+
+    it.each(["SAVE | cat | cat", "mkfifo pipe; cat pipe & SAVE >pipe", "yes | cat | SAVE reads"])(
+      "keeps the pipes of a saver flowing: %s",
+      async (line) => {
+        const command = await start(line.replace("SAVE", save));
+        expect(await harness.executor.endPart(part, 600_000)).toEqual({ kind: "gone" });
+        expect(harness.output(command)).toContain("saving 9");
+      },
+    );
 
     it.each(["SAVE slowly | cat", "exec SAVE slowly", "python3 launch.py SAVE slowly"])(
       "counts as killed if its save outlasts the grace period: %s",
