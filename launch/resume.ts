@@ -29,7 +29,7 @@ export function planResumption(
   const words = spec.resumeArgs?.trim() ?? "";
   const told = (text: string): Toolkit => (words === "" ? toolkit : withWords(toolkit, text));
   const marked = spec.checkpointMark === undefined ? "" : EXPORT_MARKED;
-  if (attempt.startsOver) return { toolkit, prelude: "", check: null };
+  if (attempt.startsOver ?? attempt.from?.isOnlyBeside) return { toolkit, prelude: "", check: null };
   if ((attempt.from ?? spec.resumeBucket) !== undefined)
     return { toolkit: told(words), prelude: `export ${RESUMED}=1; ${marked}`, check: null };
   if (checkpoint?.kind !== "shared" || (attempt.previous === null && resumes === undefined))

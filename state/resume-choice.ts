@@ -181,7 +181,8 @@ function mayHoldNoSave(
   const { resumeArgs, toolkit } = job.spec;
   const wasTold = resumeArgs !== undefined || JSON.stringify(toolkit).includes("GPUMESH_RESUMED");
   // A user who has asked for another job's checkpoint does not want a start from scratch.
-  if (!wasTold || from === undefined || !isUnprovenGuess(from) || from.attempt === 0) return false;
+  if (!wasTold || from === undefined || from.isOnlyBeside || !isUnprovenGuess(from) || from.attempt === 0)
+    return false;
   const isUnread = earlier.some(({ unusedBy }) => unusedBy?.includes(number));
   return earlier.every((step) => cannotHoldSave(step, isUnread));
 }

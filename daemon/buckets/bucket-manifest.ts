@@ -15,6 +15,7 @@ const common = {
   storedBy: count.exactOptional(),
   shipped: z.literal(true).exactOptional(),
   restamped: z.literal(true).exactOptional(),
+  isRemoved: z.literal(true).exactOptional(),
 };
 const stamps = { mode: count.max(0o777), mtimeMs: z.number() };
 

@@ -43,6 +43,10 @@ export class Checkpoints implements JobCheckpoints {
     return this.#restore.restore(place, progress, password);
   }
 
+  restoreBeside(place: CheckpointLocation, signal: AbortSignal): Promise<Readiness> {
+    return this.#restore.restoreBeside(place, signal);
+  }
+
   readonly findMarkedFile = findMarkedFile;
 
   adopt(place: CheckpointLocation): void {

@@ -37,7 +37,7 @@ export const resumeShape = {
     .optional(),
   checkpointExclude: list(filledText("a pattern such as *.tmp"))
     .describe(
-      "Files to leave out of checkpoints. Write patterns as in .gitignore, relative to the checkpoint directory.",
+      "Files to leave out of checkpoints. Write patterns as in .gitignore, relative to the checkpoint directory or, for files beside it, to the working directory.",
     )
     .optional(),
   checkpointMark: filledText(MARK_ALLOWED)

@@ -81,6 +81,8 @@ export interface CheckpointRecord {
   readonly saveNames?: readonly SaveName[];
   /** It has weights that the attempt has written since its last declared save. */
   readonly hasNewWeights?: true;
+  /** So far the job has changed only files beside its checkpoint directory, so it has nothing to resume from. */
+  readonly isOnlyBeside?: true;
   /** On shared storage, once the attempt has ended. The paths and sizes of the newest weights. */
   readonly files?: readonly (readonly [path: string, bytes: number])[];
   /** A file in it, not named as a log, to which the job has appended after the mark. */
@@ -144,6 +146,7 @@ export const checkpointRecord: z.ZodType<CheckpointRecord> = z.object({
   marking: z.enum(MARKINGS).exactOptional(),
   saveNames: z.array(saveName).max(SAVE_NAMES_MAX).exactOptional(),
   hasNewWeights: z.literal(true).exactOptional(),
+  isOnlyBeside: z.literal(true).exactOptional(),
   files: z
     .array(z.tuple([text, count]))
     .max(LISTED_FILES_MAX)

@@ -81,6 +81,7 @@ export const JOB_PROPERTIES = {
 
   // Checkpoints and restarts
   checkpoint: { shown: "translated" },
+  keepsCopy: { shown: "never" },
   checkpointExclude: { shown: "as it is" },
   checkpointMark: { shown: "as it is" },
   resumeArgs: { shown: "as it is" },

@@ -348,7 +348,9 @@ export const jobSpec = z.object({
       merge: z.boolean(),
     })
     .exactOptional(),
-  /** Patterns as in .gitignore, for entries of the checkpoint directory that no snapshot has. */
+  /** Its snapshots also have the changes to its copy outside the checkpoint directory. Admission sets it. */
+  keepsCopy: z.literal(true).exactOptional(),
+  /** Patterns as in .gitignore, for entries of the checkpoint directory, and of the copy around it, that no snapshot has. */
   checkpointExclude: listOf(text).exactOptional(),
   /** A shell pattern below the checkpoint directory, for the file that ends each save. */
   checkpointMark: text.exactOptional(),

@@ -1,8 +1,10 @@
 import { faultsOfTrial, rulesOfTrial, type ParsedSweep } from "../../jobfile/sweep/sweep-file.ts";
+import { isFrozen } from "../../migration/frozen.ts";
 import type { Admitted } from "../../model/admitted.ts";
 import { defined } from "../../model/defined.ts";
 import type { Fault } from "../../model/fault.ts";
 import { updatedSpec, type JobUpdate } from "../../model/job/job-change.ts";
+import { hasCodeFolder } from "../../model/job/code-folder.ts";
 import type { JobSpec } from "../../model/job/job.ts";
 import type { Sweep, SweepRules } from "../../model/job/sweep.ts";
 import { lookUpDefaults, withLongestTime } from "../../model/pool/pool-rules.ts";
@@ -150,10 +152,19 @@ export class Admission {
 
   #admit(asked: JobSpec, details: Details): Verdict {
     const submitter = this.#caller;
-    const spec = this.#withPersonalSecrets(this.#confine(asked, submitter), submitter, details.submittedAt);
+    const confined = this.#confine(this.#withKeptCopy(asked), submitter);
+    const spec = this.#withPersonalSecrets(confined, submitter, details.submittedAt);
     return decide(spec, this.#listDenials(spec, submitter), () =>
       this.#listFaults(spec, submitter.name, details).map((fault) => blameDefault(spec, fault)),
     );
+  }
+
+  /** A node of the last release would leave such files inside the checkpoint directory. A map's items arrive after the restore. */
+  #withKeptCopy(asked: JobSpec): JobSpec {
+    const { keepsCopy: _, ...spec } = asked;
+    const { mesh } = this.#view;
+    const hasCopy = spec.checkpoint !== undefined && hasCodeFolder(spec) && spec.items === undefined;
+    return hasCopy && mesh !== null && !isFrozen(mesh) ? { ...spec, keepsCopy: true } : spec;
   }
 
   /** New variables can run any code, with the personal secrets that the job has, or that a sweep's later trials will take. */

@@ -129,6 +129,8 @@ export interface RestoreProgress {
 export interface JobCheckpoints {
   /** Creates the directory, with the checkpoint from which the attempt resumes. The password is that of its `resumeBucket`. */
   restore(place: CheckpointLocation, progress: RestoreProgress, password?: string): Promise<Readiness>;
+  /** The copy is set up. Lays the checkpoint's files beside the directory over it. All further changes to it are the job's. */
+  restoreBeside(place: CheckpointLocation, signal: AbortSignal): Promise<Readiness>;
   /** The named file of the save from which the attempt resumes, relative to the directory; null for none. */
   findMarkedFile(
     entry: AssignedEntry,

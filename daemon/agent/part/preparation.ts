@@ -11,7 +11,7 @@ import { trackTree } from "./hooks/tree-changes.ts";
 import type { PartContext } from "./part-context.ts";
 import type { PartPlan } from "./part-plan.ts";
 import type { PartSecrets } from "./part-secrets.ts";
-import { checkpointOf } from "./hooks/checkpoint.ts";
+import { checkpointOf, restoreBeside } from "./hooks/checkpoint.ts";
 import { codeOf } from "./hooks/code.ts";
 import { containerOf } from "./hooks/container.ts";
 import { dataOf } from "./hooks/data.ts";
@@ -123,6 +123,8 @@ export class Preparation {
       protectSetupCache(context, plan),
       linkCode(plan, this.#volumes, "after setup"),
       commands,
+      // Each attempt runs those commands on a fresh copy, so no snapshot needs their files.
+      restoreBeside(context, plan),
       noteMarkedFile(context, plan),
       // The cache of a setup must not take up the files that other nodes write.
       offerCode(context, plan),

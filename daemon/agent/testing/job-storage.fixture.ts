@@ -20,6 +20,7 @@ export const fullStorage: JobStorage = {
   checkpoints: {
     findMarkedFile: async () => null,
     restore: async () => READY,
+    restoreBeside: async () => READY,
     adopt: () => undefined,
     watch: () => undefined,
     activity: () => null,

@@ -87,7 +87,7 @@ export function scanFolder(
       if (kind === "folder") waiting.push(`${path}/`);
       else files += 1;
       if (Math.max(files, waiting.length) > TREE_FILES_MAX)
-        throw new Error(`the folder has more than ${TREE_FILES_MAX} files: keep fewer files in it`);
+        throw new RangeError(`the folder has more than ${TREE_FILES_MAX} files: keep fewer files in it`);
       const entry = toEntry(path, kind, target, found, old);
       if (entry !== expected) listing ??= copyFirst(before, count);
       listing?.set(path, entry);

@@ -1,6 +1,6 @@
 import type { GangWrites } from "../../../model/job/checkpoint.ts";
 import { shownPath } from "../../../transfer/manifest.ts";
-import { isKnownLog } from "../../../transfer/save-names.ts";
+import { isOutsideSaves } from "../beside/beside-paths.ts";
 import { RESTORED, withParents, type NodeEntry } from "./merge.ts";
 
 /** Where the separate directories of a gang differ from what its program would have on one disk. */
@@ -30,7 +30,7 @@ function summarize(entries: readonly NodeEntry[]) {
   const foldersAbove = (isChosen: (one: (typeof live)[number]) => boolean) =>
     withParents(live, isChosen).filter(({ kind }) => kind === "folder");
   const isWritten = (one: (typeof live)[number]): boolean =>
-    one.kind === "file" && one.generation > RESTORED && !isKnownLog(one.path);
+    one.kind === "file" && one.generation > RESTORED && !isOutsideSaves(one.path);
   const shipped = new Set(foldersAbove((one) => one.shipped === true));
   const written = new Set(foldersAbove(isWritten).map(({ path }) => path));
   return {

@@ -136,7 +136,8 @@ export class GangSnapshots {
 
   async run(): Promise<void> {
     const { entry } = this.#own;
-    if (entry.attempt.from === undefined) this.#watchForStraySaves().catch(() => undefined);
+    const { from } = entry.attempt;
+    if (from === undefined || from.isOnlyBeside) this.#watchForStraySaves().catch(() => undefined);
     await coordinateSnapshots(
       {
         automatic: entry.spec.checkpoint?.automatic === true,
@@ -376,7 +377,13 @@ export class GangSnapshots {
       ),
     );
     return captures.every((capture) => capture !== null)
-      ? { captures, problem: outcome === "busy" && !isAtTouch ? INEXACT : describeUnreadable(captures) }
+      ? {
+          captures,
+          problem:
+            outcome === "busy" && !isAtTouch
+              ? INEXACT
+              : describeUnreadable(captures) || describeSkipped(captures),
+        }
       : null;
   }
 
@@ -415,6 +422,11 @@ export class GangSnapshots {
     const isForced = decision.isForced === true && kept === undefined;
     const undeclared = classifySnapshot(captures, tree.bytes, { isForced, isFirstAfterRestore });
     const kind = decision.at.includes("mark") ? "marked" : decision.declaredBy ? "quiet" : undeclared;
+    const isOnlyBeside =
+      entry.spec.keepsCopy === true &&
+      entry.spec.resumeBucket === undefined &&
+      plan.before.every((step) => step.isOnlyBeside) &&
+      captures.every((capture) => !capture.isNew || capture.isOnlyBeside);
     const grown = captures.find(({ grownPath }) => grownPath)?.grownPath;
     const hasNewWeights = captures.some((capture) => capture.hasNewWeights);
     const saveNames = decision.declaredBy && tree.isUneven !== true && findSaveNames(captures);
@@ -426,6 +438,7 @@ export class GangSnapshots {
       ...(kept ?? labelSnapshot(plan, hasNewWeights)),
       ...(saveNames && { saveNames }),
       ...(grown && { grown }),
+      ...(isOnlyBeside && { isOnlyBeside }),
       savedBytes: tree.savedBytes,
       ...(hasOldSaves(tree) && { oneSaveBytes: tree.oneSaveBytes }),
       ...(tree.gang.writers > 1 && { gang: tree.gang }),
@@ -556,6 +569,13 @@ function describeUnreadable(captures: readonly DirectoryCapture[]): string {
   const path = captures.find(({ unreadablePath }) => unreadablePath)?.unreadablePath;
   if (path === undefined) return "";
   return `the checkpoint lacks ${path}, which the job's user cannot read: change its owner or mode, or leave it out with --checkpoint-exclude`;
+}
+
+/** Empty for none. */
+function describeSkipped(captures: readonly DirectoryCapture[]): string {
+  const path = captures.find(({ skippedPath }) => skippedPath)?.skippedPath;
+  if (path === undefined) return "";
+  return `a restart would lose the changes to ${path} beside the checkpoint directory, which is too large or changes too fast: write it to $GPUMESH_JOB_TEMP, or leave it out with --checkpoint-exclude`;
 }
 
 /** Two saves are the least that a careful program keeps. */

@@ -10,11 +10,13 @@ export const COMMON = 0;
 /** The generation of a node's own version that was restored, and of the directory before the attempt's first snapshot. */
 export const RESTORED = 1;
 
-interface Origin {
+export interface Origin {
   /** It came with the job's code or inputs, and has not changed since. */
   readonly shipped?: true;
   /** It came so, and still has that size and modification time, but its ctime has changed, as by chmod. It is saved as any other. */
   readonly restamped?: true;
+  /** Beside the directory: the job has removed the entry with which it began. It has the kind `folder`, so it needs no blocks. */
+  readonly isRemoved?: true;
   /** The same for all hard links to one file. Each has its own `blocks`, so a reader that ignores this makes copies. */
   readonly linkGroup?: string | undefined;
 }
@@ -25,6 +27,8 @@ export type NodeEntry = { readonly generation: number } & (
       Origin & {
         readonly signature: string;
         readonly log?: true;
+        /** Of a file that is `shipped` or `restamped`, as from `digestStart`. */
+        readonly digest?: string | undefined;
         /** It was restored, and another node stores its blocks. */ readonly foreign?: true;
       })
   | {
@@ -103,6 +107,6 @@ export function withParents<E extends { readonly path: string }>(
 }
 
 export function withoutHistory(live: LiveEntry): MergedEntry {
-  const { generation: _, signature: __, log: ___, foreign: ____, ...entry } = live;
+  const { generation: _, signature: __, log: ___, foreign: ____, digest: _____, ...entry } = live;
   return entry;
 }

@@ -1,4 +1,4 @@
-import { isKnownLog } from "../../../transfer/save-names.ts";
+import { isBeside, isOutsideSaves } from "../beside/beside-paths.ts";
 import type { StoredTree } from "../../artifacts/trees/block-store.ts";
 import type { Comparison } from "./compare-nodes.ts";
 import { RESTORED, withoutHistory, type NodeEntry } from "./merge.ts";
@@ -8,8 +8,10 @@ import type { Split } from "./split-parts.ts";
 interface Converted {
   readonly manifest: readonly string[];
   readonly bytes: number;
+  /** The share of the files beside the directory. */
+  readonly besideBytes: number;
   readonly hasWritten: boolean;
-  /** The size of the job's own files, without known logs. */
+  /** The size of the job's own files in the directory, without known logs. */
   readonly savedByGeneration: ReadonlyMap<number, number>;
 }
 
@@ -33,7 +35,7 @@ export class SoleNode {
     const id = tree.writeRoot({ manifest: all.flatMap(({ manifest }) => manifest) });
     return {
       parts: [{ id, bytes, node: 0 }],
-      bytes,
+      bytes: all.reduce((rest, one) => rest - one.besideBytes, bytes),
       savedBytes: saved.values().reduce((sum, more) => sum + more, 0),
       oneSaveBytes: saved
         .entries()
@@ -47,13 +49,14 @@ export class SoleNode {
 function convertSection(tree: StoredTree, digests: readonly string[]): Converted {
   const live = [...tree.readEntries<NodeEntry>(digests)].filter((entry) => entry.kind !== "deleted");
   const files = live.filter((entry) => entry.kind === "file");
-  const saves = files.filter(({ path }) => !isKnownLog(path));
+  const saves = files.filter(({ path }) => !isOutsideSaves(path));
   const savedByGeneration = new Map<number, number>();
   for (const { generation, size, shipped } of saves)
     if (!shipped) savedByGeneration.set(generation, (savedByGeneration.get(generation) ?? 0) + size);
   return {
     manifest: tree.writeEntries(live.map(withoutHistory)),
     bytes: files.reduce((sum, { size }) => sum + size, 0),
+    besideBytes: files.reduce((sum, { path, size }) => sum + (isBeside(path) ? size : 0), 0),
     hasWritten: saves.some(({ generation }) => generation > RESTORED),
     savedByGeneration,
   };

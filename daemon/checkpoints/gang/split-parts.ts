@@ -1,5 +1,5 @@
 import { ManifestWriter, type FileEntry } from "../../../transfer/manifest.ts";
-import { isKnownLog } from "../../../transfer/save-names.ts";
+import { isBeside, isOutsideSaves } from "../beside/beside-paths.ts";
 import type { StoredTree } from "../../artifacts/trees/block-store.ts";
 import { mergeNodes, RESTORED, type MergedEntry, type NodeEntry } from "./merge.ts";
 
@@ -13,6 +13,7 @@ export interface CheckpointPart {
 
 export interface Split {
   readonly parts: readonly CheckpointPart[];
+  /** The size of the directory's files. */
   readonly bytes: number;
   /** As in `CheckpointRecord`. */
   readonly savedBytes: number;
@@ -38,8 +39,8 @@ export function splitIntoParts(tree: StoredTree, nodes: readonly (readonly NodeE
     const node = firstWith.get(contentKey(entry));
     if (node === undefined) return null;
     sizes.set(node, (sizes.get(node) ?? 0) + entry.size);
-    sums.bytes += entry.size;
-    if (!entry.shipped && !isKnownLog(entry.path)) sums.savedBytes += entry.size;
+    if (!isBeside(entry.path)) sums.bytes += entry.size;
+    if (!entry.shipped && !isOutsideSaves(entry.path)) sums.savedBytes += entry.size;
   }
   const savers = [...sizes.keys()].toSorted((a, b) => a - b);
   const [first = 0] = savers;
@@ -61,7 +62,7 @@ export function splitIntoParts(tree: StoredTree, nodes: readonly (readonly NodeE
   const isIndex = writers.length > 0;
   const head = {
     id: tree.writeManifest(located, isIndex ? { isIndex } : {}),
-    bytes: isIndex ? 0 : sums.bytes,
+    bytes: isIndex ? 0 : (sizes.get(first) ?? 0),
     node: first,
   };
   const others = writers.map(({ node, manifest }) => ({
@@ -81,7 +82,12 @@ function measureOneSave(nodes: readonly (readonly NodeEntry[])[]): number {
   const byGeneration = new Map<number, number>();
   for (const entries of nodes)
     for (const entry of entries)
-      if (entry.kind === "file" && entry.generation > RESTORED && !entry.shipped && !isKnownLog(entry.path))
+      if (
+        entry.kind === "file" &&
+        entry.generation > RESTORED &&
+        !entry.shipped &&
+        !isOutsideSaves(entry.path)
+      )
         byGeneration.set(entry.generation, (byGeneration.get(entry.generation) ?? 0) + entry.size);
   return byGeneration.values().reduce((most, bytes) => Math.max(most, bytes), 0);
 }

@@ -16,6 +16,7 @@ import type { Coverage } from "../../artifacts/results/coverage.ts";
 import { PLACED } from "../../artifacts/trees/placed-blocks.ts";
 import { toFailure } from "../../buckets/bucket-client.ts";
 import { isDamage, isDiskFull } from "../../artifacts/streams/transfers.ts";
+import { findKeptCopy } from "../beside/kept-copy.ts";
 import { reportCheckpoint } from "../report-checkpoint.ts";
 import { REUSED_BYTES_MIN } from "./restore-directory.ts";
 import { restoreTarCheckpoint } from "./tar-checkpoint.ts";
@@ -57,6 +58,18 @@ export class CheckpointRestore {
         kind: "refused",
         reason: `the checkpoint directory cannot be prepared: ${errorMessage(error)}`,
       };
+    }
+  }
+
+  async restoreBeside(place: CheckpointLocation, signal: AbortSignal): Promise<Readiness> {
+    try {
+      if (findKeptCopy(place) !== null) await this.#open(place).restoreBeside(signal);
+      return READY;
+    } catch (error) {
+      signal.throwIfAborted();
+      return readyUnless(
+        `the files beside the checkpoint directory cannot be restored: ${errorMessage(error)}`,
+      );
     }
   }
 

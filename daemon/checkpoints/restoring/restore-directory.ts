@@ -9,6 +9,7 @@ import type { StoredTree } from "../../artifacts/trees/block-store.ts";
 import type { PlannedFolder, PlannedFile } from "../../artifacts/trees/placed-blocks.ts";
 import { scanFolder, unlessGone, type Exclusion, type Scanned } from "../../artifacts/trees/scan-folder.ts";
 import { layOutTree, writeFiles, type Layout } from "../../artifacts/trees/write-tree.ts";
+import { isBeside } from "../beside/beside-paths.ts";
 import { entriesForNode, withParents, type MergedEntry } from "../gang/merge.ts";
 
 /** The checkpoint with which an attempt begins. */
@@ -123,7 +124,8 @@ export class DirectoryRestore {
   #link(entry: MergedEntry & FileEntry, to: fs.PathLike): boolean {
     if (entry.linkGroup === undefined) return false;
     // A log may have grown between the reads of two of its names.
-    const key = `${entry.linkGroup} ${entry.size}`;
+    // A name beside the directory moves later, which would make the others look written.
+    const key = `${entry.linkGroup} ${entry.size} ${isBeside(entry.path)}`;
     const target = this.#linkTargets.get(key);
     if (target === undefined) {
       this.#linkTargets.set(key, to);
@@ -162,13 +164,15 @@ function chooseEntries(
 ): ReadonlyMap<string, MergedEntry> {
   const saved = withParents(
     entriesForNode(merged, node),
-    ({ path, kind, shipped, restamped }) =>
-      !(hasNewCode && (shipped ?? restamped)) && !isExcluded?.(kind === "folder" ? `${path}/` : path),
+    ({ path, kind, shipped, restamped, isRemoved }) =>
+      !(hasNewCode && (shipped ?? restamped ?? isRemoved)) &&
+      !isExcluded?.(kind === "folder" ? `${path}/` : path),
   );
   const entries = new Map(saved.values().map((entry) => [entry.path, entry]));
   for (const scanned of hasNewCode ? scanFolder(folder, isExcluded).values() : []) {
     const parent = parentPath(scanned.path);
-    if (!entries.has(scanned.path) && (parent === "" || entries.get(parent)?.kind === "folder"))
+    const hasPlace = !entries.has(scanned.path) && (parent === "" || entries.get(parent)?.kind === "folder");
+    if (hasPlace && !isBeside(scanned.path))
       entries.set(scanned.path, { ...withoutBlocks(scanned), shipped: true });
   }
   return entries;

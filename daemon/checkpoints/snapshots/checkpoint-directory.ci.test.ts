@@ -122,7 +122,11 @@ describe("between saves", () => {
     expect(gang.files(0)).toEqual({ "train.py": "fixed", "lib/new.py": "fixed", "run/model": "1" });
   });
 
-  it("keeps a file that was moved over an upload of its size and time", () => {
+  it.each([
+    ["moved", true],
+    ["copied", true],
+    ["copied", false],
+  ])("keeps a file that was %s over an upload of its size and time; after a snapshot: %s", (how, isLater) => {
     const ship = (gang: TestGang): void => {
       for (const name of ["old", "new"]) {
         gang.write(0, name, name);
@@ -131,9 +135,10 @@ describe("between saves", () => {
     };
     using gang = new TestGang(1, ship);
     gang.write(0, "model", "1");
-    gang.pass(3_000);
+    if (isLater) gang.pass(3_000);
     gang.awaitTick();
-    fs.renameSync(gang.path(0, "new"), gang.path(0, "old"));
+    (how === "moved" ? fs.renameSync : fs.copyFileSync)(gang.path(0, "new"), gang.path(0, "old"));
+    fs.utimesSync(gang.path(0, "old"), 5, 5);
     gang.pass(600_000);
     gang.restart(ship, true);
     expect(gang.files(0)["old"]).toBe("new");

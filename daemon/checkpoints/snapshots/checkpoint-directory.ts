@@ -8,6 +8,7 @@ import {
   readSync,
   realpathSync,
   rmSync,
+  statfsSync,
   statSync,
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
@@ -32,7 +33,17 @@ import type { Section } from "./previous-snapshot.ts";
 import { finishedAtMark } from "./marks.ts";
 import { COMMON, RESTORED, withParents, type MergedEntry, type NodeEntry } from "../gang/merge.ts";
 import { NamedMarks, type NamedObservation } from "../watching/named-marks.ts";
-import { FileChanged, openScanned, PinnedFiles, type Prefix } from "./pinned-files.ts";
+import {
+  bySide,
+  COPIED_BYTES_MAX,
+  digestStart,
+  FileChanged,
+  OPEN_FILES_MAX,
+  openListed,
+  PinnedFiles,
+  type Prefix,
+  type Roots,
+} from "./pinned-files.ts";
 import { ReadWatch, type RestoredUse } from "../watching/read-watch.ts";
 import { RenameWatch } from "../watching/rename-watch.ts";
 import {
@@ -48,7 +59,11 @@ import { SaveWatch, type SaveObservation } from "../watching/save-watch.ts";
 import { checkUnreadable } from "./unreadable-entries.ts";
 import { findMapped, findOpenForWriting } from "../watching/writers.ts";
 
-import ignore from "ignore";
+import type { BesideFiles } from "../beside/beside-files.ts";
+import { isBeside } from "../beside/beside-paths.ts";
+import { findTooLarge } from "../beside/fit-to-disk.ts";
+import { WorkingCopy, type CopyOptions } from "../beside/working-copy.ts";
+import { toExclusion } from "./exclusions.ts";
 import { isOnTmpfs } from "../../../runtime/tmpfs.ts";
 import { SHARED_BYTES_MAX } from "../../../transfer/block-cutter.ts";
 import { SHORT_QUIET_MS } from "../watching/quiet-times.ts";
@@ -87,6 +102,8 @@ export interface DirectoryOptions {
   readonly saveNames?: readonly SaveName[] | undefined;
   /** Patterns as in .gitignore. */
   readonly exclude?: readonly string[] | undefined;
+  /** The job's copy of its working directory, if snapshots keep the changes to all of it. */
+  readonly copy?: CopyOptions | undefined;
   /** Other nodes have their own copies of it. */
   readonly hasPeers?: boolean;
   /** So many nodes share out the restored files, each to store some of them. Absent if this node stores all. */
@@ -169,11 +186,16 @@ export class CheckpointDirectory {
   /** The job's processes at the last observation. */
   #pids: readonly number[] = [];
   #scan = { at: 0, nextAt: 0, markedAt: 0 };
-  readonly #isExcluded: Exclusion | undefined;
+  readonly #isExcluded: Exclusion;
+  readonly #roots: Roots;
+  readonly #copy: WorkingCopy | null;
+  readonly #beside: BesideFiles | null;
+  /** When (Unix ms) the last observation began. */
+  #observedAtMs = 0;
   #reads: { readonly watch: ReadWatch; readonly savedBytes: number } | null = null;
   #snapshot: DirectorySnapshot | null = null;
   readonly #sections = new Map<string, readonly Section[]>();
-  #pin: (Pin & Omit<Chosen, "entries">) | null = null;
+  #pin: (Pin & Omit<Chosen, "entries"> & { readonly tooLarge: ReadonlySet<Scanned> }) | null = null;
   #restore: DirectoryRestore | null = null;
   /** The names of the files that the job had mapped when the snapshot began, and the signatures of the large ones that were flushed then. */
   #maps = { names: new Set() as ReadonlySet<string>, flushed: new Set<string>() };
@@ -181,17 +203,26 @@ export class CheckpointDirectory {
   #hasScanned = false;
   #unreadable: string[] = [];
   #listing: Listing = new Map();
-  #sorted: { readonly listing: Listing; readonly entries: readonly Scanned[] } | null = null;
-  /** These have changed during a copy since the last snapshot. */
+  #sorted: {
+    readonly listing: Listing;
+    readonly beside: unknown;
+    readonly entries: readonly Scanned[];
+  } | null = null;
+  /** These have changed during a copy: since the last snapshot, or ever if they are beside the directory. */
   readonly #unsteady = new Set<string>();
   readonly #renames = new RenameWatch();
 
   constructor(options: DirectoryOptions, now = (): number => performance.now()) {
     this.#options = options;
     this.#now = now;
-    const rules =
-      options.exclude && ignore({ ignorecase: false, allowRelativePaths: true }).add(options.exclude);
-    this.#isExcluded = rules && ((path) => rules.ignores(shownPath(path)));
+    const { store, attempt, node, folder, copy, savers = 1 } = options;
+    const isExcluded = toExclusion(options.exclude);
+    this.#isExcluded = (path) => isBeside(path) || isExcluded?.(path) === true;
+    this.#roots = { folder, copy: copy?.folder ?? folder };
+    const originals = new StoredTree(store, `${attempt}.originals`);
+    const own = { node, savers, originals, sample: this.#sample, now };
+    this.#copy = copy ? new WorkingCopy({ ...copy, ...own, directory: this.#ownFolder() }) : null;
+    this.#beside = this.#copy?.files ?? null;
     this.#named =
       options.namedMark === undefined
         ? null
@@ -201,7 +232,7 @@ export class CheckpointDirectory {
       beginMark: join(options.attemptDir, SAVE_BEGIN_NAME),
       lastSaveFile: join(options.attemptDir, LAST_SAVE_NAME),
     };
-    this.#watch = new SaveWatch(files, this.#detector);
+    this.#watch = new SaveWatch(files, this.#detector, this.#beside);
   }
 
   get isPrepared(): boolean {
@@ -226,11 +257,8 @@ export class CheckpointDirectory {
   #beginRestore(source: RestoreSource, from: Omit<Restore, "id">): DirectoryRestore {
     const folder = this.#ownFolder();
     mkdirSync(folder, { recursive: true });
-    return new DirectoryRestore(
-      source,
-      { folder, node: this.#options.node, isExcluded: this.#isExcluded },
-      from,
-    );
+    const isExcluded: Exclusion = (path) => this.#isExcluded(path) && !this.#copy?.wants(path);
+    return new DirectoryRestore(source, { folder, node: this.#options.node, isExcluded }, from);
   }
 
   #completeRestore(from: Restore | RestoreSource): void {
@@ -264,6 +292,7 @@ export class CheckpointDirectory {
     if (from !== null && from !== "present") this.#completeRestore(from);
     const restored = this.#restore?.entries ?? null;
     this.#restore = null;
+    const beside = (restored && this.#copy?.takeOut(folder, restored)) ?? [];
     const listing = [...this.#rescan().values()];
     this.#watch.begin(this.#options.saveNames);
     if (restored !== null) {
@@ -284,6 +313,7 @@ export class CheckpointDirectory {
         ...entry
       }: MergedEntry = restored?.get(scanned.path) ?? withoutBlocks(scanned);
       const history = { generation: owner === node ? RESTORED : COMMON, signature: signature(scanned) };
+      const isUpload = from === null || (entry.shipped ?? entry.restamped);
       // A node's own version, and the code that came with the job, may differ from what the others have.
       const isForeign =
         savers &&
@@ -297,16 +327,25 @@ export class CheckpointDirectory {
         ...history,
         ...(isForeign && { foreign: true }),
         ...(from === null && { shipped: true }),
+        ...(isUpload && entry.kind === "file" && { digest: digestStart(this.#roots, scanned) }),
       };
     });
-    base.create().writeManifest(entries);
+    base.create().writeManifest([entries, beside].values().flatMap((some) => some));
+  }
+
+  /** As in `JobCheckpoints`. */
+  restoreBeside(): void {
+    this.#copy?.begin(this.#tree(RESTORED));
   }
 
   /** @param isFresh scans now, however long that takes */
   observe(isFresh: boolean, ranks?: Ranks): Observation {
     this.#pids = ranks?.pids ?? [];
+    this.#observedAtMs = Date.now();
     if (isFresh || this.#now() >= this.#scan.nextAt) this.#rescan();
-    const { activeAt, savedBytes, changedAt: revision } = this.#detector;
+    const beside = this.#beside;
+    if (beside?.isDue(isFresh ? this.#scan.markedAt : 0)) this.#scanBeside();
+    const { activeAt, savedBytes, changedAt } = this.#detector;
     const { at, markedAt } = this.#scan;
     return {
       version: activeAt,
@@ -316,7 +355,7 @@ export class CheckpointDirectory {
       markedAt,
       named: this.#named?.observe(ranks?.hasSucceeded) ?? null,
       save: this.#watch.observe(ranks?.haveSaversExited),
-      revision,
+      revision: Math.max(changedAt, beside?.detector.changedAt ?? 0),
       hasMaps: this.#hasMaps,
       restored: this.#reads?.watch.use ?? "",
     };
@@ -349,7 +388,8 @@ export class CheckpointDirectory {
     const runs = request.ranks === "running";
     this.unpin();
     const snapshot = (runs ? null : this.#snapshot) ?? this.#begin(request.generation, pids);
-    const chosen = this.#choose(request, snapshot, "pinned");
+    const beside = this.#beside;
+    const chosen = this.#choose(request, snapshot, "pinned", runs || beside?.isSlow === false);
     if (chosen === null) return "saving";
     const { changedAt } = this.#detector;
     const changed = snapshot
@@ -364,12 +404,19 @@ export class CheckpointDirectory {
       !this.#hasGrown(one);
     const mayChangeUnseen = (one: Scanned): boolean =>
       isNewerThan(one, TICK_MS) || (isOpen(one) && one.size > SMALL_BYTES_MAX);
-    this.#hasMaps = chosen.entries.some(this.#isMapped);
-    if (runs && (changedAt !== request.revision || this.#hasMaps || changed.some(mayChangeUnseen)))
+    const mapped = chosen.entries.filter(this.#isMapped);
+    this.#hasMaps = mapped.some(({ path }) => !isBeside(path));
+    const isBesideBusy = (): boolean =>
+      beside?.isSlow === false && !beside.isStillSince(this.#observedAtMs - TICK_MS);
+    if (
+      runs &&
+      (changedAt > request.revision || mapped.length > 0 || changed.some(mayChangeUnseen) || isBesideBusy())
+    )
       return "busy";
     if (request.ranks !== "frozen, last" && changed.some(isHalfWritten)) return "busy";
-    this.#hold(snapshot, chosen, open);
+    this.#hold(snapshot, chosen, open, pids);
     this.#rescan();
+    if (runs && beside?.isSlow === false && changed.some((one) => beside.hasChanged(one))) return "busy";
     return this.#detector.changedAt === changedAt ? "pinned" : "busy";
   }
 
@@ -396,7 +443,7 @@ export class CheckpointDirectory {
         const snapshot = this.#begin(request.generation, pids);
         const chosen = this.#choose(request, snapshot, "running");
         if (chosen === null) return null;
-        this.#hold(snapshot, chosen, null);
+        this.#hold(snapshot, chosen, null, pids);
       }
       if (this.#pin === null || this.#snapshot?.generation !== request.generation) return null;
       if (request.at === "mark") grownPath = this.#findGrownSinceMark(this.#pin.listing);
@@ -409,14 +456,17 @@ export class CheckpointDirectory {
       };
       const capture = this.#snapshot.store(
         this.#pin,
-        this.#detector.isLog,
+        this.#isLog,
         request.at === "mark",
         new CaptureLanes(target, lanes, onBytes),
       );
-      this.#unsteady.clear();
+      for (const path of this.#unsteady) if (!isBeside(path)) this.#unsteady.delete(path);
+      for (const { path } of this.#pin.files.skipped) this.#unsteady.add(path);
       const unreadablePath = shownPath(this.#unreadable[0] ?? "");
+      const skippedPath =
+        this.#beside?.nameSkipped([...this.#pin.tooLarge, ...this.#pin.files.skipped]) ?? "";
       const [{ isSaving, keepsSave }, saveNamesJson] = [this.#pin, JSON.stringify(this.#watch.names)];
-      return { ...capture, isSaving, grownPath, unreadablePath, keepsSave, saveNamesJson };
+      return { ...capture, isSaving, grownPath, unreadablePath, skippedPath, keepsSave, saveNamesJson };
     } catch (error) {
       if (error instanceof FileChanged) this.#unsteady.add(error.path);
       this.#snapshot?.discard();
@@ -496,8 +546,9 @@ export class CheckpointDirectory {
       this.#sections,
     );
     this.#maps = { names: findMapped(pids), flushed: new Set() };
-    for (const scanned of snapshot.narrow(this.#sort(this.#listing))) snapshot.keeps(scanned);
-    for (const scanned of this.#listing.values()) {
+    const sorted = this.#sort(this.#listing);
+    for (const scanned of snapshot.narrow(sorted)) snapshot.keeps(scanned);
+    for (const scanned of sorted) {
       if (scanned.size <= SMALL_BYTES_MAX || !this.#isMapped(scanned)) continue;
       // The first write to a clean page sets the file's times (page_mkwrite in the kernel's filesystems/locking.rst).
       this.#withFile(scanned.path, fdatasyncSync);
@@ -513,16 +564,25 @@ export class CheckpointDirectory {
     !this.#maps.flushed.has(signature(scanned));
 
   #hasGrown({ path, ctimeMs }: Scanned): boolean {
-    return this.#detector.hasOnlyGrown(path, ctimeMs - 1);
+    return this.#findDetector(path).hasOnlyGrown(path, ctimeMs - 1);
   }
+
+  #findDetector(path: string): SaveDetector {
+    return (isBeside(path) && this.#beside?.detector) || this.#detector;
+  }
+
+  readonly #isLog = (path: string): boolean => this.#findDetector(path).isLog(path);
 
   /** @param open the files that the job can write; null if the snapshot is of no exact instant */
   #hold(
     snapshot: DirectorySnapshot,
-    { entries: listing, ...facts }: Chosen,
+    { entries: chosen, ...facts }: Chosen,
     open: ReturnType<typeof findOpenForWriting> | null,
+    pids: readonly number[],
   ): void {
     const { store, attempt } = this.#options;
+    const tooLarge = this.#findTooLarge(snapshot, chosen);
+    const listing = tooLarge.size === 0 ? chosen : chosen.filter((one) => !tooLarge.has(one));
     // A map changes the file under all of its names.
     const mappedInodes = new Set(listing.filter(this.#isMapped).map(({ ino }) => ino));
     const mapped = new Set(listing.filter(({ kind, ino }) => kind === "file" && mappedInodes.has(ino)));
@@ -532,27 +592,47 @@ export class CheckpointDirectory {
         .narrow(listing)
         .filter((one) => one.kind === "file" && (mapped.has(one) || !snapshot.keeps(one))),
     );
-    const files = new PinnedFiles(this.#ownFolder(), join(store, "trees", `${attempt}.pinned`), [...toRead]);
+    const files = new PinnedFiles(
+      { ...this.#roots, folder: this.#ownFolder() },
+      join(store, "trees", `${attempt}.pinned`),
+      [...toRead],
+    );
     const gone = [...this.#renames.successors].filter(([path]) => !this.#listing.has(path));
-    this.#pin = { listing, toRead, files, mapped, gone, isExact: open !== null, ...facts };
-    if (open === null) return;
-    for (const scanned of [...toRead].toSorted((a, b) => a.size - b.size)) {
+    this.#pin = { listing, toRead, files, mapped, gone, tooLarge, isExact: open !== null, ...facts };
+    // No failed snapshot is repeated for a file beside the directory, so those are set aside more readily.
+    const exposed = [...toRead].filter(({ path }) => open !== null || isBeside(path));
+    const writers = open ?? findOpenForWriting(exposed.length > 0 ? pids : []);
+    for (const scanned of exposed.toSorted((a, b) => bySide(a, b) || a.size - b.size)) {
       const { path, size } = scanned;
-      const access = open.get(basename(path));
+      const access = writers.get(basename(path));
+      const isCheap = isBeside(path) && size <= SHARED_BYTES_MAX && toRead.size <= OPEN_FILES_MAX;
       const isUnsteady = mapped.has(scanned) || this.#unsteady.has(path) || access === "update";
-      if (!(isUnsteady || access || this.#detector.isLog(path) || isNewerThan(scanned, RECENT_MS))) continue;
+      if (!(isUnsteady || isCheap || access || this.#isLog(path) || isNewerThan(scanned, RECENT_MS)))
+        continue;
       const seemsToGrow = size > SMALL_BYTES_MAX && !isUnsteady && this.#hasGrown(scanned);
       const isAppendOnly = seemsToGrow && access === "append";
       if (!isAppendOnly && files.setAside(scanned)) continue;
-      if (mapped.has(scanned)) throw new FileChanged(path);
-      if (seemsToGrow) files.prefixes.set(scanned, this.#prefix(snapshot, scanned, isAppendOnly));
+      // It would probably be read in vain, and hold the saves up meanwhile.
+      const isHopeless =
+        mapped.has(scanned) || (size > COPIED_BYTES_MAX && access !== undefined && !isAppendOnly);
+      if (isBeside(path) && isHopeless) files.skipped.add(scanned);
+      else if (mapped.has(scanned)) throw new FileChanged(path);
+      else if (seemsToGrow) files.prefixes.set(scanned, this.#prefix(snapshot, scanned, isAppendOnly));
     }
+  }
+
+  #findTooLarge(snapshot: DirectorySnapshot, listing: readonly Scanned[]): ReadonlySet<Scanned> {
+    if (!this.#beside?.listing.size) return new Set();
+    const unstored = snapshot.narrow(listing).filter((one) => one.kind === "file" && !snapshot.keeps(one));
+    return findTooLarge(listing, unstored, statfsSync(this.#roots.copy));
   }
 
   #prefix(snapshot: DirectorySnapshot, { path, size }: Scanned, isAppendOnly: boolean): Prefix {
     const [old, ends] = [snapshot.before(path), this.#sample(path, size)?.digest];
     const isKnown =
-      isAppendOnly && this.#detector.hasOnlyGrown(path, old?.times?.[1] ?? 0) && snapshot.adopt(old);
+      isAppendOnly &&
+      this.#findDetector(path).hasOnlyGrown(path, old?.times?.[1] ?? 0) &&
+      snapshot.adopt(old);
     return {
       known: isKnown ? old.blocks.slice(0, Math.floor(old.size / BLOCK_BYTES)) : [],
       isIntact: (file) => sampleEnds(file, size).digest === ends,
@@ -563,12 +643,16 @@ export class CheckpointDirectory {
     { at, version, isDeclared }: CaptureRequest,
     snapshot: DirectorySnapshot,
     directory: "pinned" | "running",
+    scansBeside = true,
   ): Chosen | null {
     const listing = this.#rescan();
     const wasThere = (path: string): boolean => snapshot.before(path) !== undefined;
     checkUnreadable(this.#unreadable, wasThere);
     if (at === "named" && this.#named?.observe().version !== version) return null;
     if (at === "quiet" && this.#detector.activeAt !== version) return null;
+    const isTouchLost = scansBeside && this.#scanBeside();
+    // The gang has not known that the touch needs a pin, or is missed.
+    if (at === "mark" && isTouchLost) return null;
     if (at === "mark") return this.#chooseAtTouch(listing, wasThere, directory);
     if (isDeclared === true)
       this.#watch.noteDeclared((at === "named" && this.#named?.match?.ctimeMs) || Infinity);
@@ -581,7 +665,7 @@ export class CheckpointDirectory {
     wasThere: (path: string) => boolean,
     directory: "pinned" | "running",
   ): Chosen | null {
-    const isLog = (path: string): boolean => this.#detector.isLog(path) || !mayBeSave(path);
+    const isLog = (path: string): boolean => this.#isLog(path) || !mayBeSave(path);
     const [{ markedAt }, { activeAt }, { touch }] = [this.#scan, this.#detector, this.#watch.observe()];
     if (touch === "missed") throw new FileChanged(this.#watch.changedPath ?? "");
     const all = this.#sort(listing);
@@ -591,17 +675,29 @@ export class CheckpointDirectory {
     const hasMoved =
       touch === "changed"
         ? this.#detector.activeAt !== activeAt
-        : again !== listing && entries.some(({ path }) => !again.has(path) && !isLog(path));
+        : again !== listing &&
+          entries.some(({ path }) => !again.has(path) && !isBeside(path) && !isLog(path));
     if (hasMoved) return null;
     if (this.#scan.markedAt === markedAt) this.#watch.noteTouchTaken();
     const isLater = ({ path, ctimeMs }: Scanned): boolean => ctimeMs > markedAt && !isLog(path);
     return { entries, isSaving: touch !== "changed" && again.values().some(isLater), keepsSave: false };
   }
 
+  /** With the changes beside the directory, by their newest scan. */
   #sort(listing: Listing): readonly Scanned[] {
-    if (this.#sorted?.listing !== listing)
-      this.#sorted = { listing, entries: [...listing.values()].toSorted(byPath) };
+    const beside = this.#beside?.sorted;
+    if (this.#sorted?.listing !== listing || this.#sorted.beside !== beside)
+      this.#sorted = { listing, beside, entries: [...(beside ?? []), ...listing.values()].toSorted(byPath) };
     return this.#sorted.entries;
+  }
+
+  /** Returns whether it has found that leaving out newer files no longer gives the instant of the newest touch. */
+  #scanBeside(): boolean {
+    if (this.#beside === null) return false;
+    const before = this.#watch.observe().touch;
+    this.#beside.scan(this.#scan.markedAt);
+    const { touch } = this.#watch.observe();
+    return touch !== before && (touch === "changed" || touch === "missed");
   }
 
   #rescan(): Listing {
@@ -651,7 +747,7 @@ export class CheckpointDirectory {
   readonly #sample: Sampler = (path, size) => this.#withFile(path, (file) => sampleEnds(file, size));
 
   #withFile<T>(path: string, use: (file: number) => T): T | null {
-    const file = openScanned(this.#options.folder, path);
+    const file = openListed(this.#roots, path);
     if (file === null) return null;
     try {
       return use(file);

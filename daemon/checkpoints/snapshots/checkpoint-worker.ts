@@ -53,6 +53,8 @@ export const calls = {
   prepare: (input: WorkerDirectory & { readonly from: Restore | "present" | null }) =>
     open(input).prepare(input.from),
 
+  restoreBeside: (input: WorkerDirectory) => open(input).restoreBeside(),
+
   isPrepared: (input: WorkerDirectory) => open(input).isPrepared,
 
   listWanted: (input: WorkerDirectory & Download): void => {

@@ -4,10 +4,12 @@ import { beginsSection, byPath, type FileEntry } from "../../../transfer/manifes
 import { isKnownLog } from "../../../transfer/save-names.ts";
 import type { StoredTree } from "../../artifacts/trees/block-store.ts";
 import { signature, type Scanned } from "../../artifacts/trees/scan-folder.ts";
+import type { Listed } from "../beside/beside-files.ts";
+import { isBeside } from "../beside/beside-paths.ts";
 import type { CaptureLanes } from "./capture-lanes.ts";
 import { COMMON, type LiveEntry, type NodeEntry } from "../gang/merge.ts";
 import { PreviousSnapshot, type Section } from "./previous-snapshot.ts";
-import type { PinnedFiles } from "./pinned-files.ts";
+import { digestStart, type PinnedFiles } from "./pinned-files.ts";
 import { withoutBlocks } from "../restoring/restore-directory.ts";
 import { holdsWeights } from "../watching/save-count.ts";
 
@@ -16,6 +18,8 @@ export interface Capture {
   readonly id: string;
   /** It differs from the previous generation; at a mark, in more than logs. */
   readonly isNew: boolean;
+  /** It differs only in files beside the directory. Those count for none of the following. */
+  readonly isOnlyBeside?: boolean;
   /** The size of the new files, without logs. */
   readonly newBytes: number;
   /** Some of them are weights. */
@@ -28,6 +32,8 @@ export interface Capture {
   readonly grownPath?: string;
   /** An entry that it lacks because the job's user cannot read it; empty or absent for none. */
   readonly unreadablePath?: string;
+  /** A file beside the directory that it lacks, or has in an older version; empty or absent for none. */
+  readonly skippedPath?: string;
 }
 
 /** One generation of a node's directory, on its way from a scan into a tree. */
@@ -106,18 +112,22 @@ export class DirectorySnapshot {
     isMarked: boolean,
     lanes: CaptureLanes,
   ): Omit<Capture, "isSaving"> {
-    const read = pin.files.store(lanes, (path) => !pin.isExact && isLog(path));
+    const read = pin.files.store(lanes, (path) => (!pin.isExact || isBeside(path)) && isLog(path));
     lanes.end();
     for (const [path] of pin.gone) this.distrust(path);
     const { kept, others } = this.#previous.compare(pin.listing, this.#adoptBlock);
-    const live = others.filter((scanned) => !pin.toRead.has(scanned) || read.has(scanned));
-    const sums = { own: 0, saves: 0, logs: 0, isNew: false, hasNewWeights: false };
+    const live = others.flatMap((scanned): Scanned | NodeEntry | [] => {
+      if (!pin.toRead.has(scanned) || read.has(scanned)) return scanned;
+      const old = pin.files.skipped.has(scanned) ? this.before(scanned.path) : undefined;
+      return this.adopt(old) ? old : [];
+    });
+    const sums = { own: 0, saves: 0, logs: 0, isNew: false, isNewBeside: false, hasNewWeights: false };
     const describe = (one: Scanned | NodeEntry): NodeEntry => {
-      const entry =
-        "ino" in one ? this.#describe(one, read.get(one), pin.mapped.has(one), isLog(one.path)) : one;
+      const entry = "ino" in one ? this.#describe(one, read.get(one), pin, isLog(one.path)) : one;
       const [isFresh, isOfTool] = [entry.generation === this.generation, isKnownLog(entry.path)];
-      sums.isNew ||=
-        isFresh && (!isMarked || ((entry.kind === "file" || entry.kind === "link") && !isOfTool));
+      const isNew = isFresh && (!isMarked || ((entry.kind === "file" || entry.kind === "link") && !isOfTool));
+      if (isBeside(entry.path)) return ((sums.isNewBeside ||= isNew), entry);
+      sums.isNew ||= isNew;
       if (entry.kind !== "file" || entry.shipped || isOfTool) return entry;
       sums.own += entry.size;
       if (isFresh) sums[entry.log ? "logs" : "saves"] += entry.size;
@@ -146,19 +156,26 @@ export class DirectorySnapshot {
     const sections = [...kept, ...written].toSorted((a, b) => (a.firstPath < b.firstPath ? -1 : 1));
     const id = this.#tree.writeRoot({ manifest: sections.flatMap(({ manifest }) => manifest) });
     this.#known.set(id, sections);
-    const { isNew, hasNewWeights } = sums;
-    return { id, isNew, hasNewWeights, newBytes: sums.saves, hasOnlyLogs: 2 * sums.logs > sums.own };
+    return {
+      id,
+      isNew: sums.isNew || sums.isNewBeside,
+      isOnlyBeside: sums.isNewBeside && !sums.isNew,
+      hasNewWeights: sums.hasNewWeights,
+      newBytes: sums.saves,
+      hasOnlyLogs: 2 * sums.logs > sums.own,
+    };
   }
 
   /** @param content if the file was read */
   #describe(
-    scanned: Scanned,
+    scanned: Listed,
     content: FileContent | undefined,
-    isMapped: boolean,
+    { mapped, files }: Pin,
     isLog: boolean,
   ): NodeEntry {
-    const before = this.unchanged(scanned);
+    const [before, isMapped] = [this.unchanged(scanned), mapped.has(scanned)];
     const old = isMapped || hasOtherBytes(before, content) ? undefined : before;
+    const isUpload = (old?.shipped ?? old?.restamped) === true || this.#looksShipped(scanned, content, files);
     return {
       ...(content === undefined && old?.kind === "file" ? old : withoutBlocks(scanned)),
       ...content,
@@ -167,16 +184,22 @@ export class DirectorySnapshot {
       // So the next snapshot reads it again.
       signature: isMapped ? "" : signature(scanned),
       linkGroup: this.#linkGroup(scanned),
-      ...(old?.shipped ? { shipped: true } : this.#looksShipped(scanned, content) && { restamped: true }),
+      ...(old?.shipped ? { shipped: true } : (isUpload || scanned.restamped) && { restamped: true }),
+      ...(isUpload && { digest: this.before(scanned.path)?.digest }),
+      ...(scanned.isRemoved && { isRemoved: true }),
       ...(isLog && { log: true }),
     };
   }
 
-  #looksShipped({ path, ino, size, mtimeMs }: Scanned, content: FileContent | undefined): boolean {
+  #looksShipped(scanned: Scanned, content: FileContent | undefined, { roots }: PinnedFiles): boolean {
+    const { path, ino, size, mtimeMs } = scanned;
     const old = this.before(path);
     if (old?.kind !== "file" || !(old.shipped ?? old.restamped)) return false;
     if (!old.signature?.startsWith(`${ino} `) || hasOtherBytes(old, content)) return false;
-    return isSameVersion({ size: old.size, changedAtMs: old.mtimeMs }, { size, changedAtMs: mtimeMs });
+    if (!isSameVersion({ size: old.size, changedAtMs: old.mtimeMs }, { size, changedAtMs: mtimeMs }))
+      return false;
+    // In doubt it is the upload, which other users must not get.
+    return old.digest === undefined || (digestStart(roots, scanned) ?? old.digest) === old.digest;
   }
 
   /** A restored file keeps its group until it changes, because the merge may take each of its names from another node. */
@@ -186,7 +209,7 @@ export class DirectorySnapshot {
     return inherited ?? (scanned.nlink > 1 ? `${this.#node} ${signature(scanned)}` : undefined);
   }
 
-  #deleted(live: readonly Scanned[], gone: Pin["gone"]): Iterable<NodeEntry> {
+  #deleted(live: readonly Pick<Scanned, "path">[], gone: Pin["gone"]): Iterable<NodeEntry> {
     const paths = new Set(live.values().map(({ path }) => path));
     const deleted = new Map<string, Exclude<NodeEntry, LiveEntry>>();
     for (const [path, old] of this.#previous.entries)

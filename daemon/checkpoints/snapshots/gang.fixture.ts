@@ -22,6 +22,13 @@ await loadBlake3();
 
 const ignore = (): void => undefined;
 
+interface GangOptions {
+  readonly keepsCopy?: boolean;
+  readonly exclude?: readonly string[];
+  /** Runs in each attempt, once the directory is restored. */
+  readonly setUp?: (gang: TestGang) => void;
+}
+
 /** Real checkpoint directories of a gang, in virtual time. Its nodes have one block store in place of a network. */
 export class TestGang implements Disposable {
   readonly root = fs.mkdtempSync(join(fs.existsSync("/dev/shm") ? "/dev/shm" : tmpdir(), "gm-gang-"));
@@ -30,7 +37,13 @@ export class TestGang implements Disposable {
   newest: string | null = null;
   /** Of the newest snapshot. */
   captures: readonly DirectoryCapture[] = [];
-  readonly #size: number;
+  size: number;
+  /** The checkpoint directory, in the copy. */
+  directory = "out";
+  keepsCopy: boolean;
+  /** In the attempt's folder. */
+  readonly #copyName: string;
+  readonly #setUp: (gang: TestGang) => void;
   /** The processes that write on any node. */
   pids: readonly number[] = [];
   exclude: readonly string[] | undefined;
@@ -45,8 +58,12 @@ export class TestGang implements Disposable {
   #taken: readonly NodeObservation[] = [];
   #marked: readonly NodeObservation[] = [];
 
-  constructor(size: number, ship: (gang: TestGang) => void = ignore) {
-    this.#size = size;
+  constructor(size: number, ship: (gang: TestGang) => void = ignore, options: GangOptions = {}) {
+    this.size = size;
+    this.keepsCopy = options.keepsCopy ?? false;
+    this.#copyName = this.keepsCopy ? "code" : "";
+    this.exclude = options.exclude;
+    this.#setUp = options.setUp ?? ignore;
     this.restart(ship);
   }
 
@@ -61,18 +78,17 @@ export class TestGang implements Disposable {
     this.restartDaemons();
     for (const [index, node] of this.#nodes.entries())
       node.prepare(imports[index] ?? (this.newest === null ? null : { id: this.newest, hasNewCode }));
+    this.#setUp(this);
+    for (const node of this.#nodes) node.restoreBeside();
   }
 
   restartDaemons(): void {
     this.#sameAt = this.#now;
     [this.#taken, this.#marked] = [[], []];
-    this.#nodes = Array.from({ length: this.#size }, (_, node) => {
-      const [folder, attemptDir, mark] = [
-        this.path(node, ""),
-        this.path(node, ".."),
-        this.path(node, "../mark"),
-      ];
-      fs.mkdirSync(attemptDir, { recursive: true });
+    this.#nodes = Array.from({ length: this.size }, (_, node) => {
+      const [folder, attemptDir] = [this.path(node, ""), this.#attemptDir(node)];
+      const [copy, mark] = [join(attemptDir, this.#copyName), join(attemptDir, "mark")];
+      fs.mkdirSync(copy, { recursive: true });
       const options = {
         store: this.store,
         attempt: `${node}.${this.#attempt}`,
@@ -83,13 +99,18 @@ export class TestGang implements Disposable {
         mark,
         exclude: this.exclude,
         saveNames: this.saveNames,
+        ...(this.keepsCopy && { copy: { folder: copy, exclude: this.exclude }, savers: this.size }),
       };
       return new CheckpointDirectory(options, () => this.#now);
     });
   }
 
   path(node: number, path: string): string {
-    return join(this.root, `${node}.${this.#attempt}`, "out", path);
+    return join(this.#attemptDir(node), this.#copyName, this.directory, path);
+  }
+
+  #attemptDir(node: number): string {
+    return join(this.root, `${node}.${this.#attempt}`);
   }
 
   write(node: number, path: string, content: string | Buffer): void {
@@ -99,7 +120,8 @@ export class TestGang implements Disposable {
   }
 
   mark(node: number): void {
-    this.write(node, "../mark", "");
+    this.awaitTick();
+    fs.writeFileSync(join(this.#attemptDir(node), "mark"), "");
   }
 
   /** Virtual seconds take no time, so the file system's own clock must be seen to move. */
@@ -180,8 +202,8 @@ export class TestGang implements Disposable {
   }
 
   /** The contents of a node's files, and `-> TARGET` for links. */
-  files(node: number): Record<string, string> {
-    const folder = this.path(node, "");
+  files(node: number, below = ""): Record<string, string> {
+    const folder = this.path(node, below);
     const entries = [...scanFolder(folder).values()].filter(({ kind }) => kind !== "folder");
     return Object.fromEntries(
       entries.map(({ path, target }) => [

@@ -1,4 +1,5 @@
 import type { Scanned } from "../../artifacts/trees/scan-folder.ts";
+import { isBeside } from "../beside/beside-paths.ts";
 import { RESTORED, withParents, type LiveEntry, type NodeEntry } from "../gang/merge.ts";
 import { DRAFT, isBeforeMark } from "../watching/since-touch.ts";
 import { FileChanged } from "./pinned-files.ts";
@@ -39,7 +40,7 @@ export function levelNodes(
   if (nodes.length < 2) return nodes;
   const top = ({ path }: NodeEntry): string => path.split("/", 1)[0] ?? "";
   const isSaved = (entry: NodeEntry): entry is LiveEntry =>
-    entry.kind !== "deleted" && entry.generation > RESTORED && entry.log !== true;
+    entry.kind !== "deleted" && entry.generation > RESTORED && entry.log !== true && !isBeside(entry.path);
   const names = nodes.map((entries) => new Set(entries.filter(isSaved).map(top)));
   const all = new Set(names.flatMap((some) => [...some]));
   const partial = new Set<string>();

@@ -17,6 +17,7 @@ import { BucketClient } from "../../buckets/bucket-client.ts";
 import { asUser, runAs } from "../../executor/run-as.ts";
 import type { CallContext } from "../../workers/worker-calls.ts";
 import { NICE, WorkerProcess } from "../../workers/worker-process.ts";
+import { findKeptCopy } from "../beside/kept-copy.ts";
 import { downloadCheckpoint } from "../restoring/bucket-import.ts";
 import type {
   DirectoryCapture,
@@ -99,6 +100,7 @@ export class WatchedDirectory {
       hasPeers: entry.attempt.parts.length > 1 && entry.spec.shared !== true,
       user: as.kind === "user" ? as.user : null,
     };
+    const copy = findKeptCopy(place);
     this.#directory = {
       store,
       attemptDir,
@@ -109,6 +111,7 @@ export class WatchedDirectory {
       namedSinceMs: entry.notice?.at,
       saveNames: attempt.from?.saveNames,
       exclude: listExclusions(entry.spec, attemptDir, folder),
+      copy: copy === null ? undefined : { folder: copy, exclude: listExclusions(spec, attemptDir, copy) },
       ...own,
     };
   }
@@ -158,6 +161,10 @@ export class WatchedDirectory {
 
   prepare(from: Parameters<typeof calls.prepare>[0]["from"], context: Partial<CallContext>): Promise<void> {
     return this.#worker.call("prepare", { ...this.#directory, from }, context);
+  }
+
+  restoreBeside(signal: AbortSignal): Promise<void> {
+    return this.#worker.call("restoreBeside", this.#directory, { signal });
   }
 
   /** Prepares the directory from an exported checkpoint. rclone runs as the job's user. */

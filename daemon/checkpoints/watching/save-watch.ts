@@ -3,6 +3,8 @@ import { basename } from "node:path";
 import { SAVE_NAMES_MAX, type SaveName } from "../../../model/job/checkpoint.ts";
 import { overwriteDisposable, readDisposable } from "../../../runtime/node-files.ts";
 import type { Listing } from "../../artifacts/trees/scan-folder.ts";
+import type { BesideFiles } from "../beside/beside-files.ts";
+import { isBeside, parseBeside } from "../beside/beside-paths.ts";
 import { BegunSave, describeRestored, parseLastSave, UNKNOWN_SAVE } from "./begun-save.ts";
 import { compareListings } from "./listing-changes.ts";
 import { OpenWeights } from "./open-weights.ts";
@@ -29,6 +31,8 @@ interface SaveWatchOptions {
 export class SaveWatch {
   readonly #options: SaveWatchOptions;
   readonly #detector: SaveDetector;
+  /** Its files belong to the instant of a touch, but to no save. */
+  readonly #beside: BesideFiles | null;
   readonly #open = new OpenWeights(findOpenForWriting);
   #begun: BegunSave;
   #sinceTouch = new SinceTouch(true);
@@ -40,7 +44,8 @@ export class SaveWatch {
   /** The touches in a row before the newest that were missed. */
   #missedCount = 0;
 
-  constructor(options: SaveWatchOptions, detector: SaveDetector) {
+  constructor(options: SaveWatchOptions, detector: SaveDetector, beside: BesideFiles | null = null) {
+    this.#beside = beside;
     this.#options = options;
     this.#detector = detector;
     this.#begun = new BegunSave(readDisposable(options.lastSaveFile, parseLastSave) ?? UNKNOWN_SAVE);
@@ -57,7 +62,7 @@ export class SaveWatch {
   }
 
   get changedPath(): string | undefined {
-    return this.#sinceTouch.changedPath;
+    return this.#sinceTouch.changedPath ?? parseBeside(this.#beside?.sinceTouch.changedPath ?? "")?.path;
   }
 
   /** The attempt begins with the directory of the last listing. */
@@ -125,7 +130,9 @@ export class SaveWatch {
 
   get #touch(): TouchState {
     if (this.#markedAt === 0) return "same";
-    return this.#sinceTouch.classify(this.#isBegun, this.#detector.isLog, this.#begun.hasWeights);
+    const isLog = (path: string): boolean =>
+      (isBeside(path) ? this.#beside?.detector : this.#detector)?.isLog(path) === true;
+    return this.#sinceTouch.classify(this.#isBegun, isLog, this.#begun.hasWeights, this.#beside?.sinceTouch);
   }
 
   #findHeld(): (path: string) => boolean {

@@ -66,11 +66,18 @@ export class SinceTouch {
   /**
    * @param isLog by the way in which the file is written
    * @param hasWeights the save has some. Without any, a file that is written like a log may be a part of it.
+   * @param beside follows the files beside the directory. They count once it has seen the same touch.
    */
-  classify(isBegun: boolean, isLog: (path: string) => boolean, hasWeights: boolean): TouchState {
-    const hasKeptAll = this.#lostPath === null && this.#replaced.values().every(isLog);
-    if (hasKeptAll && this.#added.values().every(isLog)) return "same";
-    if (hasKeptAll && this.#replaced.size === 0) return "added";
+  classify(
+    isBegun: boolean,
+    isLog: (path: string) => boolean,
+    hasWeights: boolean,
+    beside?: SinceTouch,
+  ): TouchState {
+    const all = beside !== undefined && beside.#markedAt === this.#markedAt ? [this, beside] : [this];
+    const hasKeptAll = all.every((one) => one.#lostPath === null && one.#replaced.values().every(isLog));
+    if (hasKeptAll && all.every((one) => one.#added.values().every(isLog))) return "same";
+    if (hasKeptAll && all.every((one) => one.#replaced.size === 0)) return "added";
     if (!isBegun) return "changed";
     return hasKeptAll && hasWeights ? "added" : "missed";
   }

@@ -27,7 +27,8 @@ export async function findStraySave(
   // The directory's first snapshot comes some seconds after its first save.
   if (stray === undefined || (await listWeights({ path: folder })).length > 0) return "";
   const better = stray.includes("/") ? (stray.split("/", 1)[0] ?? "") : ".";
-  const warning = `${entry.spec.checkpoint?.path} contains no checkpoint, but the job has written ${stray}, which a restart would lose: if the program loads that file when it starts again, use --checkpoint ${shellWord(better)}`;
+  const harm = entry.spec.keepsCopy ? "does not count as a save" : "a restart would lose";
+  const warning = `${entry.spec.checkpoint?.path} contains no checkpoint, but the job has written ${stray}, which ${harm}: if the program loads that file when it starts again, use --checkpoint ${shellWord(better)}`;
   if (!canRerun(entry.spec)) return warning;
   const saves = beside
     .map((file) => ({ ...file, path: relative(better, file.path) }))

@@ -61,6 +61,36 @@ it("gives each node the shards of all, as their user, after a node has died in t
   await mesh.daemon(gang[0]!).start();
 });
 
+it("gives each node its own files beside the directory after a node has died, over those of the setup", async () => {
+  const id = await submit(
+    `if [ -e out/model ]; then echo $GPUMESH_NODE_INDEX: $(cat own env/config) $(ls env); exit; fi
+     echo of-$GPUMESH_NODE_INDEX >own; echo mine >env/config; rm env/old
+     [ $GPUMESH_NODE_INDEX = 1 ] || echo 1 >out/model; await end`,
+    { nodeCount: 2, setup: "mkdir env && touch env/config env/old env/lib" },
+  );
+  await untilBytes(id, 2 * 10 + 2);
+  const [, second] = await gangOf(id);
+  await mesh.daemon(second!).killNode();
+  await mesh.succeeded(id);
+  const lines = (await mesh.log(id)).split("\n").filter((line) => /^\d:/.test(line));
+  expect(lines.toSorted()).toEqual(["0: of-0 mine config lib", "1: of-1 mine config lib"]);
+  await mesh.daemon(second!).start();
+});
+
+it("keeps the files beside the directory before the first save, and gives no resume arguments for them", async () => {
+  const id = await submit(
+    `echo \${GPUMESH_RESUMED:-0} >>runs; cat runs
+     [ $GPUMESH_ATTEMPT != 2 ] || echo 1 >out/model
+     [ $GPUMESH_ATTEMPT = 3 ] || await end`,
+  );
+  for (const bytes of [2, 6]) {
+    await untilBytes(id, bytes);
+    await mesh.client.requeueJob(id);
+  }
+  await mesh.succeeded(id);
+  expect(await mesh.log(id)).toBe("0\n0\n1\n");
+});
+
 it("replaces a lost copy, and goes on after its own daemon's restart", async () => {
   const id = await submit("echo 1 >out/a; await next; echo 2 >out/b; await end");
   await untilBytes(id, 2);
@@ -220,7 +250,7 @@ if helper:
   expect((await mesh.client.storage()).checkpointProblems).toMatchObject([{ jobId: id }]);
   await mesh.client.cancel(id);
   await mesh.inState(id, "cancelled");
-  expect(await checkpoint(id)).toMatchObject({ bytes: 5, problem: "" });
+  expect(await checkpoint(id)).toMatchObject({ bytes: 6, problem: "" });
 });
 
 async function gpumesh(...words: readonly string[]): Promise<string> {

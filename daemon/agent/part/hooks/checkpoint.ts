@@ -97,3 +97,16 @@ export function checkpointOf(
     },
   };
 }
+
+/** Restores the files that the job had written beside its checkpoint directory. */
+export function restoreBeside(
+  context: Pick<PartContext, "storage" | "runningMs" | "executor">,
+  plan: PartPlan,
+): PreparationHook {
+  return {
+    begin: async (entry, signal) => {
+      const place = checkpointLocation(entry, plan, context);
+      return place === null ? READY : context.storage.checkpoints.restoreBeside(place, signal);
+    },
+  };
+}

@@ -40,6 +40,14 @@ export interface CaptureDirectoryReply {
    * The names of the node's saves, as a JSON document of the domain model.
    */
   'saveNamesJson'?: (string);
+  /**
+   * It differs only in files beside the checkpoint directory.
+   */
+  'isOnlyBeside'?: (boolean);
+  /**
+   * A file beside the directory that it lacks, or has in an older version; empty for none.
+   */
+  'skippedPath'?: (string);
 }
 
 export interface CaptureDirectoryReply__Output {
@@ -80,4 +88,12 @@ export interface CaptureDirectoryReply__Output {
    * The names of the node's saves, as a JSON document of the domain model.
    */
   'saveNamesJson': (string);
+  /**
+   * It differs only in files beside the checkpoint directory.
+   */
+  'isOnlyBeside': (boolean);
+  /**
+   * A file beside the directory that it lacks, or has in an older version; empty for none.
+   */
+  'skippedPath': (string);
 }

@@ -1,0 +1,28 @@
+import { isKnownLog } from "../../../transfer/save-names.ts";
+
+/*
+ * The root of a checkpoint's tree is the checkpoint directory. The changes that node index N has made to the rest of its working
+ * directory are below `.gpumesh-workdir-N`. So a tree does not depend on the directory's name, and no two nodes' copies are merged.
+ */
+
+const PREFIX = /^\.gpumesh-workdir-(\d+)(?:\/|$)/;
+
+export function nameBesideFolder(node: number): string {
+  return `.gpumesh-workdir-${node}`;
+}
+
+/** Takes a path as in a checkpoint's manifest, as the functions below do. */
+export function isBeside(path: string): boolean {
+  return PREFIX.test(path);
+}
+
+/** The node index, and the path in its working directory; null for an entry of the checkpoint directory. */
+export function parseBeside(path: string): { readonly node: number; readonly path: string } | null {
+  const found = PREFIX.exec(path);
+  return found && { node: Number(found[1]), path: path.slice(found[0].length) };
+}
+
+/** Such an entry says nothing about the job's saves. */
+export function isOutsideSaves(path: string): boolean {
+  return isBeside(path) || isKnownLog(path);
+}

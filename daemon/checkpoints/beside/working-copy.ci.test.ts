@@ -1,0 +1,239 @@
+import * as fs from "node:fs";
+import { describe, expect, it } from "vitest";
+import { COPIED_BYTES_MAX } from "../snapshots/pinned-files.ts";
+import { TreeFiles } from "../../artifacts/trees/tree-files.ts";
+import { TestGang } from "../snapshots/gang.fixture.ts";
+
+const UPLOAD = { "train.py": "code", "best.pt": "old", ".env": "KEY=1", "data/a": "a", "data/b": "b" };
+
+function upload(gang: TestGang): void {
+  for (const [path, text] of Object.entries(UPLOAD)) {
+    gang.write(0, `../${path}`, text);
+    fs.utimesSync(gang.path(0, `../${path}`), 5, 5);
+  }
+}
+
+const start = (size = 1): TestGang => new TestGang(size, upload, { keepsCopy: true });
+const listStored = (gang: TestGang, writtenOnly = false): readonly string[] =>
+  new TreeFiles(gang.store, gang.newest ?? "", writtenOnly).list(0).map(({ path }) => path);
+
+describe("a restart", () => {
+  it("has the files that the job has written, changed, renamed and removed, also twice", () => {
+    using gang = start();
+    gang.write(0, "../best.pt", "new");
+    gang.write(0, "../results/é", "1");
+    fs.chmodSync(gang.path(0, "../results"), 0o555);
+    fs.symlinkSync("best.pt", gang.path(0, "../link"));
+    fs.renameSync(gang.path(0, "../data"), gang.path(0, "../moved"));
+    fs.rmSync(gang.path(0, "../train.py"));
+    gang.write(0, "../train.py/now-a-folder", "2");
+    fs.rmSync(gang.path(0, "../.env"));
+    for (const step of ["1", "2"]) {
+      gang.write(0, "step", step);
+      const left = gang.files(0, "..");
+      expect(gang.pass(3_000)).toBe(true);
+      gang.restart(upload);
+      expect(gang.files(0, "..")).toEqual(left);
+      expect(fs.existsSync(gang.path(0, "../data"))).toBe(false);
+      expect(fs.statSync(gang.path(0, "../results")).mode & 0o777).toBe(0o555);
+      expect(gang.pass(60_000)).toBe(false);
+    }
+  });
+
+  it("runs the setup on a fresh copy, and stores none of its files", () => {
+    const setUp = (gang: TestGang): void => {
+      fs.mkdirSync(gang.path(0, "../venv"));
+      for (const name of ["lib", "config"]) gang.write(0, `../venv/${name}`, "built");
+    };
+    using gang = new TestGang(1, upload, { keepsCopy: true, setUp });
+    gang.write(0, "../venv/config", "mine");
+    gang.write(0, "step", "1");
+    gang.pass(3_000);
+    expect(listStored(gang)).toEqual([".gpumesh-workdir-0/venv/config", "step"]);
+    gang.restart(upload);
+    expect(gang.files(0, "../venv")).toEqual({ lib: "built", config: "mine" });
+  });
+
+  it("gives each node its own copy, and a smaller gang all files", () => {
+    using gang = start(2);
+    for (const node of [0, 1]) gang.write(node, "../cache/part", `of ${node}`);
+    gang.write(1, "../cache/done", "");
+    gang.write(0, "step", "1");
+    gang.pass(3_000);
+    gang.restart();
+    expect(gang.files(0, "../cache")).toEqual({ part: "of 0" });
+    expect(gang.files(1, "../cache")).toEqual({ part: "of 1", done: "" });
+    gang.size = 1;
+    for (const step of ["2", "3"]) {
+      gang.restart();
+      expect(gang.files(0, "../cache")).toEqual({ part: "of 0", done: "" });
+      gang.write(0, "step", step);
+      gang.pass(3_000);
+    }
+  });
+
+  it("takes no hard link beside the directory for a new save", () => {
+    using gang = start();
+    gang.write(0, "model", "1");
+    fs.linkSync(gang.path(0, "model"), gang.path(0, "../last"));
+    gang.pass(3_000);
+    gang.restart(upload);
+    expect(gang.files(0, "..")).toMatchObject({ last: "1", "out/model": "1" });
+    expect(gang.pass(60_000)).toBe(false);
+  });
+
+  it("leaves out what is excluded, in the directory and beside it", () => {
+    using gang = new TestGang(1, upload, { keepsCopy: true, exclude: ["/cache", "*.tmp", "data/"] });
+    for (const name of ["cache", "a.tmp", "../cache", "../x/a.tmp", "../x/cache", "../data/c", "step"])
+      gang.write(0, name, "1");
+    fs.rmSync(gang.path(0, "../data/a"));
+    gang.pass(3_000);
+    gang.restart(upload);
+    expect(gang.files(0, "..")).toEqual({ ...UPLOAD, "x/cache": "1", "out/step": "1" });
+  });
+});
+
+describe("a job that resumes from another", () => {
+  function train(): TestGang {
+    const gang = start();
+    for (const name of ["../best.pt", "../runs/log", "../runs/step"]) gang.write(0, name, "beside");
+    gang.write(0, "step", "1");
+    fs.chmodSync(gang.path(0, "../.env"), 0o600);
+    fs.rmSync(gang.path(0, "../train.py"));
+    gang.pass(3_000);
+    return gang;
+  }
+
+  it("gets its new code, and the files that the other has written", () => {
+    using gang = train();
+    gang.restart(
+      () => [".env", "train.py", "best.pt"].forEach((name) => gang.write(0, `../${name}`, "2")),
+      true,
+    );
+    expect(gang.files(0, "..")).toMatchObject({ ".env": "2", "train.py": "2", "best.pt": "beside" });
+  });
+
+  it.each([
+    ["runs", { "runs/step": "1" }],
+    ["runs/log/new", { "runs/log/new/step": "1", "runs/step": "beside" }],
+    [".", { step: "1", "runs/step": "beside" }],
+  ])("may save in %s instead", (directory, files) => {
+    using gang = train();
+    gang.directory = directory;
+    const log = directory === "runs/log/new" ? {} : { "runs/log": "beside" };
+    const copy = directory.replaceAll(/\w+/g, "..");
+    for (const hasNewCode of [true, false]) {
+      gang.restart(undefined, hasNewCode);
+      expect(gang.files(0, copy)).toEqual({ "best.pt": "beside", ...log, ...files });
+      gang.write(0, "step", "1");
+      gang.pass(3_000);
+    }
+  });
+
+  it("gets only the directory unless it keeps its own copy", () => {
+    using gang = train();
+    gang.keepsCopy = false;
+    gang.restart(upload, true);
+    expect(gang.files(0, "..")).toEqual({ ...UPLOAD, "out/step": "1" });
+  });
+
+  it("shows other users no upload that has only got another mode, also after a restart", () => {
+    using gang = train();
+    for (const step of ["2", "3"]) {
+      expect(listStored(gang)).toContain(".gpumesh-workdir-0/.env");
+      expect(listStored(gang, true)).not.toContain(".gpumesh-workdir-0/.env");
+      gang.restart(upload);
+      gang.write(0, "step", step);
+      gang.pass(3_000);
+    }
+  });
+});
+
+describe("a change beside the directory", () => {
+  it("is no save, holds none up, and is stored within a minute", () => {
+    using gang = start();
+    gang.pass(3_000);
+    gang.write(0, "../model.pt", "1");
+    expect([gang.pass(3_000), gang.pass(40_000)]).toEqual([false, true]);
+    expect(gang.captures).toMatchObject([{ isOnlyBeside: true, newBytes: 0, hasNewWeights: false }]);
+    gang.write(0, "step", "1");
+    const taken = [1, 2, 3].map((nth) => (gang.write(0, `../sample-${nth}`, "1"), gang.pass(1_000)));
+    expect(taken).toEqual([false, false, true]);
+    expect(gang.captures).toMatchObject([{ isOnlyBeside: false, newBytes: 1 }]);
+  });
+
+  it("is not in the snapshot of an earlier instant", () => {
+    using gang = start();
+    for (const name of ["step", "../state"]) gang.write(0, name, "1");
+    gang.pass(3_000, () => ["../state", "../later"].forEach((name) => gang.write(0, name, "22")));
+    gang.restart(upload);
+    expect(gang.files(0, "..")).toEqual({ ...UPLOAD, "out/step": "1", state: "1" });
+  });
+
+  it("costs no save if the file is too large to be set aside, and leaves its older version", async () => {
+    using gang = start();
+    gang.write(0, "../table", "1");
+    gang.pass(60_000);
+    gang.pids = [process.pid];
+    await using table = await fs.promises.open(gang.path(0, "../table"), "r+");
+    await table.truncate(COPIED_BYTES_MAX + 1);
+    gang.write(0, "step", "1");
+    expect(gang.pass(3_000)).toBe(true);
+    expect(gang.captures).toMatchObject([{ skippedPath: "table" }]);
+    gang.restart(upload);
+    expect(gang.files(0, "..")).toMatchObject({ "out/step": "1" });
+    expect(fs.statSync(gang.path(0, "../table"), { throwIfNoEntry: false })?.size ?? 1).toBe(1);
+  });
+
+  it("costs no save if the disk has no space for the file", () => {
+    using gang = start();
+    for (const name of ["step", "../small", "../huge"]) gang.write(0, name, "1");
+    fs.truncateSync(gang.path(0, "../huge"), 1e15);
+    expect(gang.pass(3_000)).toBe(true);
+    expect(gang.captures).toMatchObject([{ skippedPath: "huge" }]);
+    expect(listStored(gang)).toEqual([".gpumesh-workdir-0/small", "step"]);
+  });
+});
+
+describe("at a mark", () => {
+  function markSave(): TestGang {
+    const gang = start();
+    for (const name of ["step-1.pt", "../state", "../part"]) gang.write(0, name, "1");
+    gang.pass(0);
+    gang.mark(0);
+    return gang;
+  }
+  const CHANGES = {
+    rewritten: (gang: TestGang) => gang.write(0, "../state", "2"),
+    deleted: (gang: TestGang) => fs.rmSync(gang.path(0, "../part")),
+    "deleted of the upload": (gang: TestGang) => fs.rmSync(gang.path(0, "../data/a")),
+  };
+
+  it("newer files are left out with the next save", () => {
+    using gang = markSave();
+    const atMark = gang.files(0, "..");
+    for (const name of ["../sample", "step-2.pt"]) gang.write(0, name, "2");
+    expect(gang.pass(0)).toBe(true);
+    gang.restart(upload);
+    expect(gang.files(0, "..")).toEqual(atMark);
+  });
+
+  it.each(Object.entries(CHANGES))("the later instant is taken if a file was %s since", (_, change) => {
+    using gang = markSave();
+    gang.write(0, "added", "2");
+    change(gang);
+    const left = gang.files(0, "..");
+    expect(gang.pass(0)).toBe(true);
+    gang.restart(upload);
+    expect(gang.files(0, "..")).toEqual(left);
+  });
+
+  it.each(Object.entries(CHANGES))("no instant is taken if a file was %s and a save begun", (_, change) => {
+    using gang = markSave();
+    gang.awaitTick();
+    change(gang);
+    gang.write(0, "step-2.pt", "half");
+    expect(gang.pass(0)).toBe(false);
+    expect(gang.observe(0).save?.touch).toBe("missed");
+  });
+});

@@ -1,0 +1,84 @@
+import { realpathSync } from "node:fs";
+import { relative } from "node:path";
+import { storedPath } from "../../../transfer/manifest.ts";
+import type { StoredTree } from "../../artifacts/trees/block-store.ts";
+import { signature, type Exclusion } from "../../artifacts/trees/scan-folder.ts";
+import { RESTORED, type LiveEntry, type MergedEntry, type NodeEntry } from "../gang/merge.ts";
+import { withoutBlocks } from "../restoring/restore-directory.ts";
+import { toExclusion } from "../snapshots/exclusions.ts";
+import { BesideFiles, type BesideOptions } from "./beside-files.ts";
+import { isBeside, parseBeside } from "./beside-paths.ts";
+import { BesideRestore } from "./beside-restore.ts";
+
+export interface CopyOptions {
+  readonly folder: string;
+  /** Patterns as in .gitignore, relative to that folder. */
+  readonly exclude?: readonly string[] | undefined;
+}
+
+interface Options extends CopyOptions, Pick<BesideOptions, "node" | "originals" | "sample" | "now"> {
+  /** The checkpoint directory, resolved. */
+  readonly directory: string;
+  /** The number of nodes that store a copy. */
+  readonly savers: number;
+}
+
+/** One node's copy of the working directory, around its checkpoint directory. */
+export class WorkingCopy {
+  /** Null if the checkpoint directory is the whole copy. */
+  readonly files: BesideFiles | null;
+  readonly #options: Options;
+  readonly #isExcluded: Exclusion | undefined;
+  readonly #restore: BesideRestore;
+
+  constructor(options: Options) {
+    const { folder, node, exclude } = options;
+    const directory = storedPath(relative(realpathSync(folder), options.directory));
+    const isExcluded: Exclusion = (path) => path === `${directory}/` || this.#isExcluded?.(path) === true;
+    this.#options = options;
+    this.#isExcluded = toExclusion(exclude);
+    this.#restore = new BesideRestore(folder, directory, node);
+    this.files = directory === "" ? null : new BesideFiles({ ...options, isExcluded });
+  }
+
+  /** Whether this node restores the entry. It takes its own, and its share of those of the nodes that the job no longer has. */
+  wants(path: string): boolean {
+    const { node, savers } = this.#options;
+    const beside = parseBeside(path);
+    if (beside === null || (beside.node !== node && beside.node % savers !== node)) return false;
+    return beside.path === "" || !this.#isExcluded?.(beside.path);
+  }
+
+  /** As in `BesideRestore`. The entries are for the attempt's first generation. */
+  takeOut(folder: string, restored: ReadonlyMap<string, MergedEntry>): readonly NodeEntry[] {
+    return this.#restore.takeOut(folder, restored).map((merged) => {
+      const { node: _, storedBy: __, part: ___, ...entry } = merged;
+      return { ...entry, generation: RESTORED, signature: "" };
+    });
+  }
+
+  /**
+   * Notes the files that the job has not written, and then lays the restored ones over them. Safe to repeat.
+   *
+   * @param base the attempt's first generation, with the entries from `takeOut`
+   */
+  begin(base: StoredTree): void {
+    const { files } = this;
+    files?.begin();
+    if (!this.#restore.isPending || base.id === null) return;
+    const all = [...base.entries<LiveEntry>(base.id)];
+    const waiting = all.filter(({ path }) => isBeside(path));
+    this.#restore.layOver(waiting.filter((entry) => entry.signature === ""));
+    files?.scan(0);
+    // So the first snapshot does not take them for new.
+    const restored = new Map(waiting.map((entry) => [entry.path, entry]));
+    const placed = [...(files?.listing.values() ?? [])].flatMap((listed) => {
+      const entry =
+        restored.get(listed.path) ??
+        (listed.kind === "folder" && { ...withoutBlocks(listed), generation: RESTORED });
+      return entry ? { ...entry, signature: signature(listed) } : [];
+    });
+    base.writeManifest([...all.filter(({ path }) => !isBeside(path)), ...placed]);
+    this.#restore.end();
+  }
+}
