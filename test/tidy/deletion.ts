@@ -32,6 +32,8 @@ const EXEMPT = new Set(
     "checkpoints/snapshots/pinned-files",
     "checkpoints/watching/read-watch",
     "checkpoints/restoring/restore-directory",
+    // It repeats the job's own deletions in a fresh copy.
+    "checkpoints/beside/beside-restore",
     // It repeats a running program's own deletions on the other nodes of its gang.
     "checkpoints/snapshots/checkpoint-directory",
   ].map((name) => `daemon/${name}.ts`),
