@@ -117,6 +117,14 @@ it("during a rolling upgrade, takes ordinary jobs, and refuses what the last rel
   ).rejects.toThrow("mesh upgrade");
 });
 
+it("lets a job with a checkpoint keep its copy only once the upgrade is over", async () => {
+  const { state, submit, find } = await meshWith("checkpoint: out");
+  await submit("request-2", "");
+  if (state.mesh) state.setMesh({ ...state.mesh, format: 9 });
+  await submit("request-3", "checkpoint: out");
+  expect([1, 2, 3].map((id) => find(id).spec.keepsCopy)).toEqual([true, undefined, undefined]);
+});
+
 it.each([
   "env: {API_KEY: hunter2, RATE: 1}",
   "env: [API_KEY=hunter2, RATE=1], secrets: []",
