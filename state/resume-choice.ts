@@ -76,11 +76,12 @@ export function concludeChoice(job: JobRecord, attempt: Attempt, outcome: Outcom
     ? `resumes from the checkpoint of ${formatInstant(chosen.at)}`
     : "would begin from scratch";
   const why = declaresSaveOnNotice(job.spec) ? WHY_UNDECLARED[findSaversEnd(job)] : "";
+  const begun = newer.begunPath === undefined ? "" : ` that began with ${newer.begunPath}`;
   const next = attempt.number + 1;
   const way = listCandidates(concluded, next).includes(newer)
     ? `. If it is whole, end the job and continue from it: gpumesh run --resume-from ${job.id}@${next} -- COMMAND`
     : "";
-  const text = `the job ${choice}, because its newer snapshot of ${formatInstant(newer.at)} has no mark, and may hold half a save${why}${way}`;
+  const text = `the job ${choice}, because its newer snapshot of ${formatInstant(newer.at)} has no mark, and may hold half a save${begun}${why}${way}`;
   const node = attempt.parts[0]?.node ?? "";
   const warning = { kind: "newerSnapshot", attempt: attempt.number, node, text } as const;
   return { ...concluded, warnings: withWarning(concluded.warnings ?? [], warning) };

@@ -79,7 +79,9 @@ export interface CheckpointRecord {
   readonly marking?: Marking;
   /** For a declared one whose nodes are all at the same save. */
   readonly saveNames?: readonly SaveName[];
-  /** It has weights that the attempt has written since its last declared save. */
+  /** For one that is passed over: the entry that has begun the next save. */
+  readonly begunPath?: string;
+  /** It has weights that the attempt has written since its last declared save, or any files if it has a `begunPath`. */
   readonly hasNewWeights?: true;
   /** So far the job has changed only files beside its checkpoint directory, so it has nothing to resume from. */
   readonly isOnlyBeside?: true;
@@ -145,6 +147,7 @@ export const checkpointRecord: z.ZodType<CheckpointRecord> = z.object({
   markPath: text.exactOptional(),
   marking: z.enum(MARKINGS).exactOptional(),
   saveNames: z.array(saveName).max(SAVE_NAMES_MAX).exactOptional(),
+  begunPath: text.exactOptional(),
   hasNewWeights: z.literal(true).exactOptional(),
   isOnlyBeside: z.literal(true).exactOptional(),
   files: z

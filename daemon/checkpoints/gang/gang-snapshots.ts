@@ -177,9 +177,9 @@ export class GangSnapshots {
   /** The attempt's newest snapshot has all files already, but was taken before their save was declared. */
   async #declare(last: CheckpointRecord, plan: SnapshotPlan): Promise<void> {
     if (last.snapshot === undefined) return;
-    const { hasNewWeights: _, marking: _marking, ...facts } = last;
+    const { hasNewWeights: _, marking: _marking, begunPath: _path, ...facts } = last;
     const kind = last.snapshot.kind === "marked" ? "marked" : "quiet";
-    const step = { ...facts, snapshot: { ...last.snapshot, kind }, ...labelSnapshot(plan, false) } as const;
+    const step = { ...facts, snapshot: { ...last.snapshot, kind }, ...labelSnapshot(plan) } as const;
     await this.#report({ step, problem: this.#problem });
   }
 
@@ -428,14 +428,15 @@ export class GangSnapshots {
       plan.before.every((step) => step.isOnlyBeside) &&
       captures.every((capture) => !capture.isNew || capture.isOnlyBeside);
     const grown = captures.find(({ grownPath }) => grownPath)?.grownPath;
-    const hasNewWeights = captures.some((capture) => capture.hasNewWeights);
+    const files = captures.some(({ newBytes }) => newBytes > 0) ? "files" : "logs";
+    const added = captures.some(({ hasNewWeights }) => hasNewWeights) ? "weights" : files;
     const saveNames = decision.declaredBy && tree.isUneven !== true && findSaveNames(captures);
     return {
       at: plan.at,
       name: `${entryKey(entry)}.${generation}`,
       attempt: entry.attempt.number,
       snapshot: { generation, kind },
-      ...(kept ?? labelSnapshot(plan, hasNewWeights)),
+      ...(kept ?? labelSnapshot(plan, added)),
       ...(saveNames && { saveNames }),
       ...(grown && { grown }),
       ...(isOnlyBeside && { isOnlyBeside }),

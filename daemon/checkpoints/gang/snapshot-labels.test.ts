@@ -22,7 +22,13 @@ it.each([
   ["has saved twice since", "lapsed", { decision: { isLapsed: true } }],
   ["did so in an earlier attempt", "lapsed", { before: [MARK, { attempt: 1, at: 2, marking: "lapsed" }] }],
 ])("a job that %s has the marking %s", (_, marking, more) => {
-  expect(labelSnapshot(guess(more), true).marking).toBe(marking);
+  expect(labelSnapshot(guess(more), "weights").marking).toBe(marking);
+});
+
+it("a snapshot that is passed over names the file that has begun a save, if it has any new file", () => {
+  const input = guess({ node: { save: { begunPath: "step.json" } } });
+  expect(labelSnapshot(input, "files")).toMatchObject({ begunPath: "step.json", hasNewWeights: true });
+  expect(labelSnapshot(input, "logs").hasNewWeights).toBeUndefined();
 });
 
 const NAMED = { ...MARK, markPath: "state.json", saveNames: [["model.pt", 1, 9]] };

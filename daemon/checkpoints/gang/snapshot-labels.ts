@@ -19,11 +19,18 @@ export interface LabelInput {
 
 type Labels = Pick<
   CheckpointRecord,
-  "declaredAt" | "declaredBy" | "onNotice" | "markPath" | "marking" | "hasNewWeights" | "saveNames"
+  | "declaredAt"
+  | "declaredBy"
+  | "onNotice"
+  | "markPath"
+  | "marking"
+  | "hasNewWeights"
+  | "saveNames"
+  | "begunPath"
 >;
 
 /** The facts by which the leader chooses among a job's snapshots. */
-export function labelSnapshot(input: LabelInput, hasNewWeights: boolean): Labels {
+export function labelSnapshot(input: LabelInput, added: "weights" | "files" | "logs" = "logs"): Labels {
   const { seen, decision } = input;
   const { declaredBy } = decision;
   const declared = declaredBy && dateDeclaration(input);
@@ -32,6 +39,9 @@ export function labelSnapshot(input: LabelInput, hasNewWeights: boolean): Labels
     !decision.at.includes("mark") &&
     seen.find(({ named }) => named?.path)?.named?.path;
   const marking = declaredBy !== "mark" && findMarkingAt(input);
+  const isPassed = !declaredBy && marking === "active";
+  const begunPath = isPassed && seen.find(({ save }) => save?.begunPath)?.save?.begunPath;
+  const hasNewWeights = added === "weights" || (added === "files" && Boolean(begunPath));
   const last = findLastSnapshot(input);
   const hasWeights = !declaredBy && (hasNewWeights || (last?.hasNewWeights === true && !isDeclared(last)));
   return {
@@ -39,6 +49,7 @@ export function labelSnapshot(input: LabelInput, hasNewWeights: boolean): Labels
     ...(declaredBy && { declaredBy }),
     ...(markPath && { markPath }),
     ...(marking && { marking }),
+    ...(begunPath && { begunPath }),
     ...(hasWeights && { hasNewWeights: true }),
   };
 }

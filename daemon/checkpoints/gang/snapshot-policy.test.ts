@@ -118,7 +118,9 @@ it.each<[string, object, Partial<NodeObservation>[], Partial<PolicyInput>?]>([
   expect(decide(nodes, { marked, staleMs: 0, ...more })).toMatchObject(decision);
 });
 
-const save = (more = {}) => ({ save: { isBegun: false, touch: "same", missedCount: 0, ...more } as const });
+const save = (more = {}) => ({
+  save: { isBegun: false, begunPath: "", touch: "same", missedCount: 0, ...more } as const,
+});
 const MISSED = { isBegun: true, touch: "missed" };
 it.each<[string, object, Partial<NodeObservation>[], Partial<PolicyInput>?]>([
   ["no save is begun", { at: ["quiet"], isBetweenSaves: true }, [save()]],

@@ -61,12 +61,18 @@ export class BegunSave {
     return this.#mainNames.values().some((name) => WEIGHTS.test(name));
   }
 
-  /** @param isLog whether the file has only grown since the last declared save, or is a status file */
-  isBegun(isLog: (path: string) => boolean): boolean {
+  /**
+   * The entry that has begun a save; undefined for none.
+   *
+   * @param isLog whether the file has only grown since the last declared save, or is a status file
+   */
+  findBeginning(isLog: (path: string) => boolean): string | undefined {
     const { names, lastPaths } = this.#last;
-    if (lastPaths.some((path) => !this.#listing.has(path))) return true;
-    if (names === null) return this.#written.size > 0;
-    return this.#named.values().some((path) => this.#mainNames.has(toSaveName(path)) || !isLog(path));
+    const written =
+      names === null
+        ? this.#written.keys().next().value
+        : this.#named.values().find((path) => this.#mainNames.has(toSaveName(path)) || !isLog(path));
+    return written ?? lastPaths.find((path) => !this.#listing.has(path));
   }
 
   /** Whether each name of the last save has as many entries and bytes that were written so late. */
@@ -131,7 +137,7 @@ export class BegunSave {
   #learn(endedAt: number, declaredAt: number, isHeld: (path: string) => boolean): void {
     const writes = [...this.#written].flatMap(([path, firstAt]) => {
       const entry = this.#listing.get(path);
-      const isKept = entry && isBeforeMark(entry, firstAt, endedAt) && (WEIGHTS.test(path) || !isHeld(path));
+      const isKept = entry && isBeforeMark(entry, firstAt, endedAt) && !isHeld(path);
       return isKept ? { entry, firstAt } : [];
     });
     const { save, others } = findSave(writes, this.#goneWeightsAt);

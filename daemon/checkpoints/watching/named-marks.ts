@@ -6,7 +6,9 @@ import { shownPath } from "../../../transfer/manifest.ts";
 import { BYPRODUCT, mayBeSave, RESULT, TABLE, toSeries, WEIGHTS } from "../../../transfer/save-names.ts";
 import { suggestMark } from "../../../transfer/suggest-mark.ts";
 import type { Scanned } from "../../artifacts/trees/scan-folder.ts";
+import { BetweenSaves } from "./between-saves.ts";
 import { STATUS_REWRITES } from "./save-detector.ts";
+import { isWeights } from "./names-of-saves.ts";
 import { SaveOrder } from "./save-order.ts";
 import { BUSY_MS, QUIET_MS, QUIET_MS_MAX, quietMsAfter, SHORT_QUIET_MS } from "./quiet-times.ts";
 import { findOpenForWriting } from "./writers.ts";
@@ -43,6 +45,7 @@ export class NamedMarks {
   readonly #rerunnable: number | undefined;
   #noMatch: string | undefined;
   readonly #order = new SaveOrder();
+  readonly #between = new BetweenSaves();
   #listing: Listing | null = null;
   #listedAt = 0;
   #match: Listed | null = null;
@@ -102,7 +105,9 @@ export class NamedMarks {
   isBusy(path: string): boolean {
     // A listing only seldom meets the draft of a status file.
     const names = [path, path.replace(/\.tmp$/, "")];
-    return names.some((name) => (this.#edits.get(name)?.count ?? 0) >= STATUS_REWRITES);
+    return names.some(
+      (name) => (this.#edits.get(name)?.count ?? 0) >= STATUS_REWRITES || this.#between.has(name),
+    );
   }
 
   /** The named file of the newest mark. */
@@ -156,8 +161,8 @@ export class NamedMarks {
     for (const { path, ctimeMs } of this.#match === null ? later : [])
       if (ctimeMs - markedAt > QUIET_MS) this.#order.noteBeforeMark(path, true);
     if (match?.isCutOff) this.#noteCutOff(match);
-    else if (match !== undefined) this.#noteMatch(match, wasAway);
-    for (const write of later) this.#noteLater(write);
+    else if (match !== undefined) this.#noteMatch(match, wasAway, pids);
+    for (const write of later) if (!this.#between.has(write.path)) this.#noteLater(write);
 
     if (this.#match === null) this.#noteLikely(others);
     if (!this.#isPassed && this.#quietMs >= this.#quietMsNeeded) this.#notePause();
@@ -203,17 +208,19 @@ export class NamedMarks {
     const isSame =
       old?.kind === kind && (kind === "folder" || (old.size === size && old.mtimeMs === mtimeMs));
     if (isSame || isByproduct(path, this.#pattern)) return;
+    if (!this.#isNamed(entry) || isWeights(entry)) this.#between.noteWrite(entry, entry.ctimeMs);
     this.#countEdit(entry, size - (old?.size ?? -1), TABLE.test(path) || isLog?.(path) === true);
-    if (this.isBusy(path)) {
-      this.#followers.delete(toSeries(path));
-      this.#delaysMs.delete(toSeries(path));
-      this.#recent.delete(path);
-      this.#open.delete(path);
-      return;
-    }
+    if (this.isBusy(path) && !this.#isNamed(entry)) return this.#ignore(path);
     this.#activity = { at: this.#listedAt, path };
     this.#recent.add(path);
     if (!this.#open.has(path)) this.#open.set(path, { old, pids: [] });
+  }
+
+  #ignore(path: string): void {
+    this.#followers.delete(toSeries(path));
+    this.#delaysMs.delete(toSeries(path));
+    this.#recent.delete(path);
+    this.#open.delete(path);
   }
 
   #countEdit(entry: Listed, addedBytes: number, hasRows: boolean): void {
@@ -268,7 +275,11 @@ export class NamedMarks {
     this.#isPassed = true;
   }
 
-  #noteMatch(match: Write, wasAway: boolean): void {
+  #noteMatch(match: Write, wasAway: boolean, pids: readonly number[]): void {
+    const open = findOpenForWriting(pids);
+    const isAppended = (path: string): boolean => open.get(basename(path)) === "append";
+    for (const series of this.#between.noteMark(isAppended)) this.#order.forget(series);
+    for (const path of this.#recent) if (this.#between.has(path)) this.#ignore(path);
     this.#isShort = isShort(match.size, this.#match?.size ?? match.bytesBefore);
     const gapMs = match.ctimeMs - (this.#match?.ctimeMs ?? -Infinity);
     const mayBeSameSave = gapMs < QUIET_MS;

@@ -8,16 +8,17 @@ import { DRAFT } from "./since-touch.ts";
 
 /** An entry, with the time stamp of its first write since the last declared save. */
 export interface Write {
-  readonly entry: Scanned;
+  readonly entry: Pick<Scanned, "kind" | "path" | "size">;
   readonly firstAt: number;
 }
 
-/** What a path has in common with its like in other saves: all but numbers, hashes and the ending of a draft. */
+/** What a path has in common with its like in other saves: all but numbers, hashes, and what makes it a draft. */
 export function toSaveName(path: string): string {
-  return path.replace(DRAFT, "").replaceAll(/[\da-f-]*(?<!\.h)\d[\da-f-]*/g, "*");
+  const final = path.replace(DRAFT, "").replace(/(?<=^|\/)\.?tmp[-_.]/, "");
+  return final.replaceAll(/[\da-f-]*(?<!\.h)\d[\da-f-]*/g, "*");
 }
 
-export function isWeights(entry: Scanned): boolean {
+export function isWeights(entry: Write["entry"]): boolean {
   return holdsWeights(entry) && !TABLE.test(entry.path);
 }
 
@@ -27,10 +28,10 @@ export function isWeights(entry: Scanned): boolean {
  *
  * @param goneWeightsAt the first write of weights that have been deleted since, such as those of a save without a mark
  */
-export function findSave(
-  writes: readonly Write[],
-  goneWeightsAt: number,
-): { readonly save: readonly Write[]; readonly others: readonly Write[] } {
+export function findSave<W extends Write>(
+  writes: readonly W[],
+  goneWeightsAt = Infinity,
+): { readonly save: readonly W[]; readonly others: readonly W[] } {
   const isResult = ({ entry }: Write): boolean => RESULT.test(entry.path);
   const hasOtherWeights = writes.some((write) => isWeights(write.entry) && !isResult(write));
   const candidates = writes.filter(

@@ -2,17 +2,13 @@ import { basename } from "node:path";
 import { WEIGHTS } from "../../../transfer/save-names.ts";
 import type { ListingChanges } from "./listing-changes.ts";
 import { isWeights } from "./names-of-saves.ts";
-import type { findOpenForWriting } from "./writers.ts";
+import { findOpenForWriting } from "./writers.ts";
 
 /** The weights that a job is in the middle of writing, under any name, or was when their writer ended. */
 export class OpenWeights {
   /** Each with the processes that had it open at the last listing. */
   readonly #writers = new Map<string, readonly number[]>();
-  readonly #findOpen: typeof findOpenForWriting;
-
-  constructor(findOpen: typeof findOpenForWriting) {
-    this.#findOpen = findOpen;
-  }
+  #isHeld: (path: string) => boolean = () => false;
 
   get paths(): Iterable<string> {
     return this.#writers.keys();
@@ -21,9 +17,10 @@ export class OpenWeights {
   /** @param pids the job's processes */
   take({ changed, deleted }: ListingChanges, pids: readonly number[]): void {
     for (const { path } of deleted) this.#writers.delete(path);
-    const paths = new Set([...this.#writers.keys(), ...changed.filter(isWeights).map(({ path }) => path)]);
+    const weights = changed.filter((entry) => isWeights(entry) && !this.#isHeld(entry.path));
+    const paths = new Set([...this.#writers.keys(), ...weights.map(({ path }) => path)]);
     if (paths.size === 0) return;
-    const open = new Map(pids.map((pid) => [pid, this.#findOpen([pid])]));
+    const open = new Map(pids.map((pid) => [pid, findOpenForWriting([pid])]));
     // A job that goes on to other files has not been cut off.
     const hasGoneOn = changed.some(({ path }) => !this.#writers.has(path));
     for (const path of paths) {
@@ -38,8 +35,9 @@ export class OpenWeights {
     }
   }
 
-  /** All that was open has been finished. */
-  clear(): void {
+  /** All that was open has been finished. @param isHeld whether a file stays open between saves */
+  clear(isHeld = this.#isHeld): void {
+    this.#isHeld = isHeld;
     this.#writers.clear();
   }
 }

@@ -20,6 +20,12 @@ export class SaveOrder {
     if (this.#leaders.has(toSeries(path))) this.#next.add(path).add(toSeries(path));
   }
 
+  /** It was written too long before a save to lead one. */
+  forget(series: string): void {
+    this.#leaders.delete(series);
+    for (const name of this.#next) if (toSeries(name) === series) this.#next.delete(name);
+  }
+
   /** @param mayBeIncomplete some writes of this save may have gone unseen, or have been counted for the mark before */
   noteMark(path: string, mayBeIncomplete: boolean): void {
     const known = mayBeIncomplete && this.#next.size === 0 ? this.#marked : this.#next;

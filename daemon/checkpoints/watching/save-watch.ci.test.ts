@@ -23,6 +23,7 @@ describe.each(["runs on", "restarts"])("while the daemon %s", (daemon) => {
     ["rewrites the step", true, (gang) => gang.write(0, "step.json", "2")],
     ["writes the next weights", true, (gang) => gang.write(0, "model-2.pt", "")],
     ["writes their draft", true, (gang) => gang.write(0, "model-2.pt.tmp", "")],
+    ["writes one with a prefix", true, (gang) => gang.write(0, "tmp-model-2.pt", "")],
     ["deletes its weights", true, (gang) => fs.rmSync(gang.path(0, "model-1.pt"))],
     ["says that it begins one", true, (gang) => gang.write(0, "../checkpointed.begin", "")],
   ])("a job that %s after its mark has begun a save: %s", (_, has, act) => {
@@ -65,10 +66,10 @@ it("takes weights of any name for a save while they are open", async () => {
   expect(isBegun(gang)).toBe(false);
 });
 
-it("does not take a database or a log for a part of the save", async () => {
+it.each(["runs.db", "metrics.h5"])("does not take %s or a log for a part of the save", async (name) => {
   using gang = new TestGang(1);
   gang.pids = [process.pid];
-  await using database = await fs.promises.open(gang.path(0, "runs.db"), "w+");
+  await using database = await fs.promises.open(gang.path(0, name), "w+");
   await database.write(Buffer.alloc(2e6));
   gang.write(0, "rows.csv", "1\n");
   gang.write(0, "model.pt", "w");

@@ -2,6 +2,7 @@ import { statSync } from "node:fs";
 import { basename } from "node:path";
 import { SAVE_NAMES_MAX, type SaveName } from "../../../model/job/checkpoint.ts";
 import { overwriteDisposable, readDisposable } from "../../../runtime/node-files.ts";
+import { shownPath } from "../../../transfer/manifest.ts";
 import type { Listing } from "../../artifacts/trees/scan-folder.ts";
 import type { BesideFiles } from "../beside/beside-files.ts";
 import { isBeside, parseBeside } from "../beside/beside-paths.ts";
@@ -16,6 +17,7 @@ import { findOpenForWriting } from "./writers.ts";
 /** `SaveObservation` in checkpoints.proto describes the fields. */
 export interface SaveObservation {
   readonly isBegun: boolean;
+  readonly begunPath: string;
   readonly touch: TouchState;
   readonly missedCount: number;
 }
@@ -33,7 +35,7 @@ export class SaveWatch {
   readonly #detector: SaveDetector;
   /** Its files belong to the instant of a touch, but to no save. */
   readonly #beside: BesideFiles | null;
-  readonly #open = new OpenWeights(findOpenForWriting);
+  readonly #open = new OpenWeights();
   #begun: BegunSave;
   #sinceTouch = new SinceTouch(true);
   #listing: Listing = new Map();
@@ -83,8 +85,7 @@ export class SaveWatch {
     this.#begun.take(changes);
     this.#sinceTouch.take(changes, markedAt);
     if (markedAt > this.#begun.last.declaredAt) {
-      this.#open.clear();
-      this.#begun.noteTouch(markedAt, this.#findHeld());
+      this.#begun.noteTouch(markedAt, this.#noteHeld());
       this.#remember();
     }
     this.#open.take(changes, pids);
@@ -95,7 +96,8 @@ export class SaveWatch {
     if (haveSaversExited) this.#open.clear();
     const touch = this.#touch;
     const missedCount = this.#missedCount + Number(this.#isTouchNew && touch === "missed");
-    return { isBegun: this.#isBegun, touch, missedCount };
+    const path = this.#findBeginning();
+    return { isBegun: path !== undefined, begunPath: shownPath(path ?? ""), touch, missedCount };
   }
 
   /** A snapshot of the newest touch is taken. */
@@ -105,8 +107,7 @@ export class SaveWatch {
 
   /** A snapshot declares the directory as it is, without a touch on this node. @param endedAt as for `BegunSave` */
   noteDeclared(endedAt: number): void {
-    this.#open.clear();
-    this.#begun.noteDeclared(endedAt, this.#findHeld());
+    this.#begun.noteDeclared(endedAt, this.#noteHeld());
     this.noteTouchTaken();
     this.#remember();
   }
@@ -119,13 +120,18 @@ export class SaveWatch {
   }
 
   get #isBegun(): boolean {
+    return this.#findBeginning() !== undefined;
+  }
+
+  #findBeginning(): string | undefined {
     const { declaredAt } = this.#begun.last;
     const { isLog } = this.#detector;
     const beganAt = statSync(this.#options.beginMark, { throwIfNoEntry: false })?.ctimeMs ?? 0;
-    if (beganAt > declaredAt || [...this.#open.paths].some((path) => !isLog(path))) return true;
-    return this.#begun.isBegun(
+    const written = this.#begun.findBeginning(
       (path) => this.#detector.hasOnlyGrown(path, declaredAt) || this.#detector.isStatus(path),
     );
+    const open = [...this.#open.paths].find((path) => !isLog(path));
+    return written ?? open ?? (beganAt > declaredAt ? "$GPUMESH_CHECKPOINT_MARK.begin" : undefined);
   }
 
   get #touch(): TouchState {
@@ -135,9 +141,12 @@ export class SaveWatch {
     return this.#sinceTouch.classify(this.#isBegun, isLog, this.#begun.hasWeights, this.#beside?.sinceTouch);
   }
 
-  #findHeld(): (path: string) => boolean {
+  /** A file that is open at the end of a save is a database or a log. With plain write access, it may be the next save. */
+  #noteHeld(): (path: string) => boolean {
     const open = findOpenForWriting(this.#pids);
-    return (path) => (open.get(basename(path)) ?? "write") !== "write";
+    const isHeld = (path: string): boolean => (open.get(basename(path)) ?? "write") !== "write";
+    this.#open.clear(isHeld);
+    return isHeld;
   }
 
   #remember(): void {

@@ -14,6 +14,10 @@ export interface SaveObservation {
    * How many touches in a row were missed.
    */
   'missedCount'?: (number);
+  /**
+   * The entry that has begun that save; empty if there is none, or it is not known.
+   */
+  'begunPath'?: (string);
 }
 
 export interface SaveObservation__Output {
@@ -29,4 +33,8 @@ export interface SaveObservation__Output {
    * How many touches in a row were missed.
    */
   'missedCount': (number);
+  /**
+   * The entry that has begun that save; empty if there is none, or it is not known.
+   */
+  'begunPath': (string);
 }
