@@ -102,6 +102,19 @@ it("takes the whole directory at a touch after which older files have changed", 
   expect(gang.files(0)).toEqual({ "step.json": "1", "model-2.pt": "weights", "history.json": "2" });
 });
 
+it("leaves out the next save only if no status file has changed since the touch", () => {
+  using gang = afterFirstSave();
+  gang.write(0, "cursor", "0");
+  gang.write(0, "model-2.pt", "weights");
+  gang.mark(0);
+  gang.write(0, "model-3.pt", "half");
+  expect(gang.observe(0).save?.touch).toBe("added");
+  for (const count of ["1", "2", "3", "4"]) {
+    gang.write(0, "cursor", count);
+    expect(gang.observe(0).save?.touch).toBe("missed");
+  }
+});
+
 it("mixes no two instants: marks are missed, and then lapse", () => {
   using gang = new TestGang(1);
   const finish = (item: number): void => {

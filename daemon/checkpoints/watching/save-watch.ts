@@ -136,9 +136,13 @@ export class SaveWatch {
 
   get #touch(): TouchState {
     if (this.#markedAt === 0) return "same";
-    const isLog = (path: string): boolean =>
-      (isBeside(path) ? this.#beside?.detector : this.#detector)?.isLog(path) === true;
-    return this.#sinceTouch.classify(this.#isBegun, isLog, this.#begun.hasWeights, this.#beside?.sinceTouch);
+    const findDetector = (path: string): SaveDetector =>
+      (isBeside(path) && this.#beside?.detector) || this.#detector;
+    const isLog = (path: string): boolean => findDetector(path).isLog(path);
+    // Without weights, the appended lines may be the very work that the job marks.
+    const mayBeNewer = (path: string): boolean =>
+      this.#begun.hasWeights && findDetector(path).hasOnlyGrown(path, this.#markedAt);
+    return this.#sinceTouch.classify(this.#isBegun, isLog, mayBeNewer, this.#beside?.sinceTouch);
   }
 
   /** A file that is open at the end of a save is a database or a log. With plain write access, it may be the next save. */

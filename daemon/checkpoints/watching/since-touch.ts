@@ -65,13 +65,13 @@ export class SinceTouch {
 
   /**
    * @param isLog by the way in which the file is written
-   * @param hasWeights the save has some. Without any, a file that is written like a log may be a part of it.
+   * @param mayBeNewer whether a log may have lines from after the touch, while newer files are left out
    * @param beside follows the files beside the directory. They count once it has seen the same touch.
    */
   classify(
     isBegun: boolean,
     isLog: (path: string) => boolean,
-    hasWeights: boolean,
+    mayBeNewer: (path: string) => boolean,
     beside?: SinceTouch,
   ): TouchState {
     const all = beside !== undefined && beside.#markedAt === this.#markedAt ? [this, beside] : [this];
@@ -79,7 +79,7 @@ export class SinceTouch {
     if (hasKeptAll && all.every((one) => one.#added.values().every(isLog))) return "same";
     if (hasKeptAll && all.every((one) => one.#replaced.size === 0)) return "added";
     if (!isBegun) return "changed";
-    return hasKeptAll && hasWeights ? "added" : "missed";
+    return hasKeptAll && all.every((one) => one.#replaced.values().every(mayBeNewer)) ? "added" : "missed";
   }
 
   #wasThere(entry: Scanned | undefined): boolean {
