@@ -29,6 +29,8 @@ export const COLUMNS = {
     "inside a save": [],
     "first save after a restart": [],
     "just after a save": [],
+    // The program has written answers beside its last save.
+    "later phase": [],
   },
   cause: {
     priority: [],

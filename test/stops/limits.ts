@@ -14,14 +14,20 @@ export const LIMITS = {
   /** A suspended parent does not read the pipe, so a save that prints much is killed. The user is told the loss. */
   blocksSave: ({ start, onStop }) => start === "driver that reads" && onStop !== "onPreempt",
 
-  /** An unmarked save is a guess, although it was promised. If the job resumes from its mark, the user is told. */
-  hidesExitCode: ({ start, nodes }) =>
-    start.startsWith("trap") ||
-    start === "above its engine" ||
-    start === "ray task" ||
-    (start.startsWith("torchrun") && nodes === "two"),
+  /** A promised save with a hidden exit code is a guess, unless gpumesh can compare it with the snapshot of a marked one. */
+  doubtsPromisedSave: (row) =>
+    hidesExitCode(row) && (row.marks === "none" || row.storage === "shared storage"),
 
   /** The script has asked for that, or the save outlasts the half of the grace period for which an unknown engine waits. */
   runsNextCommand: ({ start, ending }) =>
     start === "trap that returns" || (start === "above its engine" && ending === "killed"),
 } satisfies Record<string, (row: Row) => boolean>;
+
+function hidesExitCode({ start, nodes }: Row): boolean {
+  return (
+    start.startsWith("trap") ||
+    start === "above its engine" ||
+    start === "ray task" ||
+    (start.startsWith("torchrun") && nodes === "two")
+  );
+}

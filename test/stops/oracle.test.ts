@@ -29,6 +29,7 @@ function check(
     entry(1, "started", 0, 0),
     entry(1, "half", 10, 900),
     entry(1, "saved", 10, 1_000, { isPeriodic: true }),
+    ...(row.moment === "later phase" ? [entry(1, "answered", 10, 1_100)] : []),
     entry(1, "stepped", 15, 5_000),
     entry(1, "stepped", 16, 9_500),
     entry(1, "half", 16, 9_600),
@@ -80,10 +81,17 @@ it("only a trap that returns may run the next command early", () => {
   expect(check({ start: "trap that returns" }, [16, 16], { hasNextRunEarly: true })).toEqual([]);
 });
 
-it("an unmarked save is due only if it was promised, and its exit code can be read", () => {
+it("an unmarked save is due only if it was promised, and is declared below a trap only if the job has marked", () => {
   expect(check(UNMARKED, [10, 10], LOST)).toContain("save lost");
   expect(check({ ...UNMARKED, onStop: "saves" }, [10, 10], LOST)).toEqual([]);
-  expect(check({ ...UNMARKED, start: "trap that exits" }, [10, 10], LOST)).toEqual([]);
+  expect(check({ ...UNMARKED, start: "trap that exits" }, [10, 10], LOST)).toContain("save lost");
+  expect(check({ marks: "none", start: "trap that exits" }, [16, 16], GUESSED)).toEqual([]);
+});
+
+it("the answers of a later phase are due, unless a save after them is cut", () => {
+  const LATER = { moment: "later phase" } as const;
+  expect(check(LATER, [16, 16])).toEqual(["work lost"]);
+  expect(check({ ...LATER, ...KILLED }, [10, 10], LOST)).toEqual([]);
 });
 
 it("a job that never marks may load half a save, if that is called a guess", () => {

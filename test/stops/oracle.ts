@@ -29,6 +29,7 @@ export interface Fault {
     | "wrong result"
     | "ran early"
     | "save lost"
+    | "work lost"
     | "slow stop"
     | "loss understated"
     | "wrong label"
@@ -97,15 +98,19 @@ function* checkResult(facts: Facts): Generator<Fault> {
 }
 
 function* checkSave(facts: Facts): Generator<Fault> {
-  const { row, lastSave, resumedAt, graceMs } = facts;
+  const { row, stopped, loaded, lastSave, resumedAt, graceMs } = facts;
   const isUnhindered = row.ending === "well" && !LIMITS.blocksSave(row);
   if (isUnhindered && lastSave?.isPeriodic !== false)
     yield { kind: "save lost", detail: "the program could not finish its save during the stop" };
 
   // The test has waited until the mesh had the first save. A later one may be overwritten before it is copied.
   const takesNewest = row.marks === "none" || row.storage === "shared storage";
-  const due = lastSave !== undefined && (takesNewest || mustBeDeclared(facts)) ? lastSave.step : SAVE_EVERY;
+  const keepsAll = takesNewest || mustBeDeclared(facts);
+  const due = lastSave !== undefined && keepsAll ? lastSave.step : SAVE_EVERY;
   if (resumedAt < due) yield { kind: "save lost", detail: `it resumed from step ${resumedAt}, not ${due}` };
+  const hasAnswered = stopped.some(({ event }) => event === "answered");
+  if (hasAnswered && keepsAll && !loaded.every(({ hasAnswers }) => hasAnswers))
+    yield { kind: "work lost", detail: "the answers of the later phase are gone" };
 
   const stopMs = facts.endedAtMs - facts.causedAtMs;
   if ((isUnhindered || row.ending === "no save") && stopMs >= graceMs)
@@ -181,7 +186,7 @@ function mustBeDeclared({ row, lastSave }: Facts): boolean {
   if (lastSave === undefined) return false;
   if (row.marks === "named" || row.marks === "file") return true;
   if (lastSave.isPeriodic === true) return row.marks !== "none";
-  return row.onStop === "onPreempt" || (hasPromised(row) && !LIMITS.hidesExitCode(row));
+  return row.onStop === "onPreempt" || (hasPromised(row) && !LIMITS.doubtsPromisedSave(row));
 }
 
 function hasPromised({ onStop }: Row): boolean {

@@ -10,13 +10,15 @@ export interface Entry {
   readonly run: number;
   readonly rank: number;
   /** In a save, `half` follows the weights, `whole` the step, and `saved` the touch of the mark file, if there is one. */
-  readonly event: "started" | "stepped" | "half" | "stopping" | "whole" | "saved" | "finished";
+  readonly event: "started" | "stepped" | "half" | "stopping" | "whole" | "saved" | "answered" | "finished";
   readonly step: number;
   /** How many steps the weights have. */
   readonly weights: number;
   readonly atMs: number;
   /** Only with `saved`. */
   readonly isPeriodic?: boolean;
+  /** Only with `started`: whether the rank has found its answers. */
+  readonly hasAnswers?: boolean;
 }
 
 export interface Settings {
@@ -33,6 +35,8 @@ export interface Orders {
   readonly limit?: number;
   /** The save of this step waits between its halves until the program is asked to save. */
   readonly holdsAt?: number;
+  /** After the save of this step, each rank writes a file of answers. */
+  readonly answersAt?: number;
   /** The file `save-now` asks it to save. */
   readonly watchesFile?: boolean;
   /** A save during a stop waits between its halves. */

@@ -30,6 +30,8 @@ const SAMPLED: readonly Partial<Row>[] = [
   { start: "script", moment: "inside a save" },
   { start: "driver", ...UNMARKED, ending: "error" },
   { start: "trap that exits", ...UNMARKED, ending: "error" },
+  { start: "trap that exits", ...UNMARKED },
+  { ...DIES, marks: "file", moment: "later phase" },
   { start: "timeout", ...DIES, marks: "none", moment: "inside a save" },
   { start: "source", ...DIES, storage: "shared storage", moment: "inside a save" },
   { start: "mpi with long script name", nodes: "two", ...UNMARKED },

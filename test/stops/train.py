@@ -18,6 +18,7 @@ RUN = SETTINGS["run"]
 RANK = int(os.environ[SETTINGS["rankVariable"]]) if SETTINGS["ranks"] > 1 else 0
 MODEL = Path(f"out/model-{RANK}.pt")
 OPTIMIZER = Path("out/optimizer.pt")
+ANSWERS = Path(f"out/answers/{RANK}.json")
 # gpumesh does not take smaller files for weights.
 FILE_BYTES = 1_100_000
 MORE_THAN_A_PIPE_HOLDS = 2_000_000
@@ -109,7 +110,7 @@ def save(is_periodic):
 if SETTINGS["catchesSigterm"]:
     signal.signal(signal.SIGTERM, lambda number, _: signals.append(number))
 weights, step = read(MODEL), read(OPTIMIZER)
-record("started")
+record("started", hasAnswers=ANSWERS.exists())
 while step < SETTINGS["lastStep"]:
     wait_until(may_step)
     is_last = is_asked_to_save()
@@ -124,5 +125,9 @@ while step < SETTINGS["lastStep"]:
         sys.exit(0)
     if step % SETTINGS["saveEvery"] == 0:
         save(is_periodic=True)
+    if step == order("answersAt"):
+        ANSWERS.parent.mkdir(exist_ok=True)
+        ANSWERS.write_text("{}")
+        record("answered")
 record("finished")
 (CONTROL / "finished").touch()

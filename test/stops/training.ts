@@ -6,7 +6,7 @@ import { untilOrThrow } from "../harness/test-daemon.ts";
 import { COLUMNS, type Row } from "./columns.ts";
 import { LIMITS } from "./limits.ts";
 import type { Observation } from "./oracle.ts";
-import { LAST_STEP, Program, SAVE_EVERY } from "./program.ts";
+import { LAST_STEP, Program, SAVE_EVERY, type Entry } from "./program.ts";
 import type { Site } from "./site.ts";
 import { NEXT, PROGRAM, STARTS, type Start } from "./starts.ts";
 
@@ -81,6 +81,9 @@ export class Training {
     });
     if (moment === "between saves" || moment === "just after a save") {
       await this.#trainTo(SECOND_SAVE - SAVE_EVERY / 2, "stepped");
+    } else if (moment === "later phase") {
+      program.order({ answersAt: SECOND_SAVE });
+      await this.#trainTo(SECOND_SAVE, "answered");
     } else {
       program.order({ holdsAt: SECOND_SAVE });
       await this.#trainTo(SECOND_SAVE, "half");
@@ -217,7 +220,7 @@ export class Training {
     await client.updateJob(this.#id, { time: "1h" }).catch(() => undefined);
   }
 
-  #trainTo(step: number, event: "stepped" | "half" | "saved"): Promise<void> {
+  #trainTo(step: number, event: Entry["event"]): Promise<void> {
     this.#program.order({ limit: step });
     return this.#untilProgram(`${event} at step ${step}`, () => this.#program.allHave(event, step));
   }
