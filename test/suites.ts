@@ -15,7 +15,7 @@ const HISTORIES = "{state,scheduler}/**/*.{histories,forecast}.test.ts";
 const PROJECT = "test/{tidy,docs}.test.ts";
 const SMOKE = "test/cluster/{jobs/demo,storage/checkpoints}.test.ts";
 const LAUNCHERS = "test/cluster/**/*.{mpi,torch}.test.ts";
-const STOPS_SAMPLE = "test/stops/sample.ci.test.ts";
+const STOPS_SAMPLE = "test/stops/**/sample.ci.test.ts";
 /** The files that call `borrowMesh`. */
 const SHARED_MESH = [
   "test/cluster/jobs/bad-commands.test.ts",
