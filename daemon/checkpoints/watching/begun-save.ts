@@ -1,3 +1,4 @@
+import { extname } from "node:path";
 import { z } from "zod";
 import { saveName, type SaveName } from "../../../model/job/checkpoint.ts";
 import { mayBeSave, RESULT, WEIGHTS } from "../../../transfer/save-names.ts";
@@ -59,6 +60,11 @@ export class BegunSave {
 
   get hasWeights(): boolean {
     return this.#mainNames.values().some((name) => WEIGHTS.test(name));
+  }
+
+  /** Whether weights of this name may be a save or a model, and not the output of a later phase. */
+  mayBeModel(path: string): boolean {
+    return RESULT.test(path) || this.#mainNames.values().some((name) => extname(name) === extname(path));
   }
 
   /**

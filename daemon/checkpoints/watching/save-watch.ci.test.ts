@@ -57,11 +57,15 @@ it("ignores hashes in the names of saves", () => {
   expect(isBegun(gang)).toBe(true);
 });
 
-it("takes weights of any name for a save while they are open", async () => {
+it.each([
+  ["best.safetensors", true],
+  ["other.pt", true],
+  ["embeddings.npy", false],
+])("takes %s for a save while it is open: %s", async (name, isSave) => {
   using gang = afterFirstSave();
   gang.pids = [process.pid];
-  const file = await fs.promises.open(gang.path(0, "best.pt"), "w");
-  expect(isBegun(gang)).toBe(true);
+  const file = await fs.promises.open(gang.path(0, name), "w");
+  expect(isBegun(gang)).toBe(isSave);
   await file.close();
   expect(isBegun(gang)).toBe(false);
 });

@@ -130,7 +130,7 @@ export class SaveWatch {
     const written = this.#begun.findBeginning(
       (path) => this.#detector.hasOnlyGrown(path, declaredAt) || this.#detector.isStatus(path),
     );
-    const open = [...this.#open.paths].find((path) => !isLog(path));
+    const open = [...this.#open.paths].find((path) => this.#begun.mayBeModel(path) && !isLog(path));
     return written ?? open ?? (beganAt > declaredAt ? "$GPUMESH_CHECKPOINT_MARK.begin" : undefined);
   }
 
