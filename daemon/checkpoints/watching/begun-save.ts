@@ -5,13 +5,14 @@ import { mayBeSave, RESULT, WEIGHTS } from "../../../transfer/save-names.ts";
 import type { Listing, Scanned } from "../../artifacts/trees/scan-folder.ts";
 import type { ListingChanges } from "./listing-changes.ts";
 import { isShort } from "./named-marks.ts";
-import { countByName, findSave, isWeights, listMainNames, toSaveName } from "./names-of-saves.ts";
+import { countByName, findSave, isWeights, listMainNames, toSaveName, type Write } from "./names-of-saves.ts";
+import { TICK_MS } from "./save-on-notice.ts";
 import { isBeforeMark } from "./since-touch.ts";
 
 const lastSave = z.object({
   /** The time stamp up to which all is part of the last declared save, or of the directory with which the attempt began. */
   declaredAt: z.number(),
-  /** Those of all saves so far, with the counts of the last one; null if they are not known. */
+  /** Those of the last two saves, with the counts of the last; null if they are not known. */
   names: z.array(saveName).readonly().nullable(),
   /** Of each name, the entry that the last save has written last. */
   lastPaths: z.array(z.string()).readonly(),
@@ -27,7 +28,9 @@ export function parseLastSave(text: string): LastSave {
 
 /** @param names as the restored checkpoint has them */
 export function describeRestored(listing: Listing, names: readonly SaveName[] | undefined): LastSave {
-  const declaredAt = listing.values().reduce((at, { ctimeMs }) => Math.max(at, ctimeMs), 0);
+  const declaredAt = listing
+    .values()
+    .reduce((at, { ctimeMs }) => Math.max(at, ctimeMs), Date.now() - TICK_MS);
   if (names === undefined) return { ...UNKNOWN_SAVE, declaredAt };
   const written = new Set(names.flatMap(([name, count]) => (count > 0 ? name : [])));
   const saves = [...listing.values()].filter(({ path }) => written.has(toSaveName(path)));
@@ -47,7 +50,8 @@ export class BegunSave {
   readonly #written = new Map<string, number>();
   /** Those of them that have the name of a save. */
   readonly #named = new Set<string>();
-  #goneWeightsAt = Infinity;
+  /** Of each name, the first weights that were written and deleted since, such as those of a save without a mark. */
+  readonly #gone = new Map<string, Write>();
 
   constructor(last: LastSave) {
     this.#last = last;
@@ -97,8 +101,9 @@ export class BegunSave {
     const isFirst = this.#listing !== before;
     this.#listing = listing;
     for (const old of deleted) {
-      if (isWeights(old) && !RESULT.test(old.path))
-        this.#goneWeightsAt = Math.min(this.#goneWeightsAt, this.#written.get(old.path) ?? Infinity);
+      const firstAt = this.#written.get(old.path);
+      if (firstAt !== undefined && isWeights(old) && !this.#gone.has(toSaveName(old.path)))
+        this.#gone.set(toSaveName(old.path), { entry: old, firstAt, lastAt: firstAt });
       this.#written.delete(old.path);
       this.#named.delete(old.path);
     }
@@ -144,17 +149,21 @@ export class BegunSave {
     const writes = [...this.#written].flatMap(([path, firstAt]) => {
       const entry = this.#listing.get(path);
       const isKept = entry && isBeforeMark(entry, firstAt, endedAt) && !isHeld(path);
-      return isKept ? { entry, firstAt } : [];
+      return isKept ? { entry, firstAt, lastAt: Math.max(firstAt, findLastWrite(entry)) } : [];
     });
-    const { save, others } = findSave(writes, this.#goneWeightsAt);
+    const { save, others } = findSave([...writes, ...this.#gone.values()], this.#last.declaredAt);
+    const entries = save.flatMap(
+      ({ entry }) => (this.#listing.get(entry.path) === entry && this.#listing.get(entry.path)) || [],
+    );
     this.#written.clear();
     this.#named.clear();
-    this.#goneWeightsAt = Infinity;
+    this.#gone.clear();
     const stillThere = this.#last.lastPaths.filter((path) => this.#listing.has(path));
-    if (save.length === 0) return this.#keep({ ...this.#last, declaredAt, lastPaths: stillThere });
+    if (entries.length === 0) return this.#keep({ ...this.#last, declaredAt, lastPaths: stillThere });
 
-    const entries = save.map(({ entry }) => entry);
-    const names = new Map(this.#last.names?.map(([name]): [string, SaveName] => [name, [name, 0, 0]]));
+    // A program may take turns between two names.
+    const ofLastSave = this.#last.names?.filter(([, count]) => count > 0);
+    const names = new Map(ofLastSave?.map(([name]): [string, SaveName] => [name, [name, 0, 0]]));
     for (const { entry } of others) names.delete(toSaveName(entry.path));
     for (const [name, counted] of countByName(entries)) names.set(name, counted);
     this.#keep({ declaredAt, names: [...names.values()], lastPaths: listLastPaths(entries) });

@@ -18,6 +18,7 @@ export class BetweenSaves {
     this.#writes.set(series, {
       entry: largest.size > entry.size ? largest : entry,
       firstAt,
+      lastAt: at,
       count: count + 1,
     });
   }
@@ -25,12 +26,16 @@ export class BetweenSaves {
   /**
    * Returns the series that were written before the marked save began.
    *
+   * @param since the time of the mark before, or of the start
    * @param isAppended whether the job keeps the file open for appending
    */
-  noteMark(isAppended: (path: string) => boolean): readonly string[] {
+  noteMark(since: number, isAppended: (path: string) => boolean): readonly string[] {
     const writes = [...this.#writes.values()];
     const logs = writes.filter(({ entry }) => isAppended(entry.path));
-    const { save, others } = findSave(writes.filter((write) => !logs.includes(write)));
+    const { save, others } = findSave(
+      writes.filter((write) => !logs.includes(write)),
+      since,
+    );
     const name = ({ entry }: Write): string => toSeries(entry.path);
     for (const write of save) this.#series.delete(name(write));
     // A file that was written once may have followed the mark before, as a part of that save.

@@ -71,6 +71,7 @@ it.each([
   ["a status file delays nothing", `${"eta 1 ".repeat(3)}last.pt ${"eta 1 ".repeat(4)}`, "eta"],
   ["nor does a file of each step", "a1 2 a2 2 a3 2 last.pt 1 a4 1 a5 1 a6 1 a7 1", "a6"],
   ["an early file leads no save", "rows 5 last.pt 1 rows 4", "rows"],
+  ["a later one does", "9 step 5 last.pt 4 step 9", "last.pt"],
   ["nor do logs and samples", `last.pt ${"log.txt a.png 1 ".repeat(4)}`, "a.png"],
   ["a job that saves nonstop needs a shorter pause", "last.pt 2 ".repeat(7), "last.pt"],
   ["a late file renews the mark", "last.pt 7 best.pt 4", "last.pt best.pt"],

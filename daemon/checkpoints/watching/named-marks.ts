@@ -50,6 +50,7 @@ export class NamedMarks {
   #listedAt = 0;
   #match: Listed | null = null;
   #isShort = false;
+  /** Before the first match, the time of the first listing. */
   #matchSeenAt = 0;
   #matchGapMs = Infinity;
   /** The size of the last named file that was taken as cut off. */
@@ -140,6 +141,7 @@ export class NamedMarks {
   take(listing: Listing, now: number, pids: readonly number[], isLog?: (path: string) => boolean): boolean {
     const before =
       this.#listing ?? new Map([...listing].filter(([, { ctimeMs }]) => ctimeMs < this.#sinceMs));
+    if (this.#listing === null) this.#matchSeenAt = now;
     const wasAway = now - this.#listedAt > QUIET_MS;
     this.#listing = listing;
     this.#listedAt = now;
@@ -208,7 +210,7 @@ export class NamedMarks {
     const isSame =
       old?.kind === kind && (kind === "folder" || (old.size === size && old.mtimeMs === mtimeMs));
     if (isSame || isByproduct(path, this.#pattern)) return;
-    if (!this.#isNamed(entry) || isWeights(entry)) this.#between.noteWrite(entry, entry.ctimeMs);
+    if (!this.#isNamed(entry) || isWeights(entry)) this.#between.noteWrite(entry, this.#listedAt);
     this.#countEdit(entry, size - (old?.size ?? -1), TABLE.test(path) || isLog?.(path) === true);
     if (this.isBusy(path) && !this.#isNamed(entry)) return this.#ignore(path);
     this.#activity = { at: this.#listedAt, path };
@@ -278,7 +280,7 @@ export class NamedMarks {
   #noteMatch(match: Write, wasAway: boolean, pids: readonly number[]): void {
     const open = findOpenForWriting(pids);
     const isAppended = (path: string): boolean => open.get(basename(path)) === "append";
-    for (const series of this.#between.noteMark(isAppended)) this.#order.forget(series);
+    for (const series of this.#between.noteMark(this.#matchSeenAt, isAppended)) this.#order.forget(series);
     for (const path of this.#recent) if (this.#between.has(path)) this.#ignore(path);
     this.#isShort = isShort(match.size, this.#match?.size ?? match.bytesBefore);
     const gapMs = match.ctimeMs - (this.#match?.ctimeMs ?? -Infinity);

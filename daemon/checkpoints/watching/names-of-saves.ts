@@ -2,14 +2,18 @@ import { dirname } from "node:path";
 import type { SaveName } from "../../../model/job/checkpoint.ts";
 import { BYPRODUCT, RESULT, TABLE, WEIGHTS } from "../../../transfer/save-names.ts";
 import type { Scanned } from "../../artifacts/trees/scan-folder.ts";
-import { QUIET_MS } from "./quiet-times.ts";
-import { holdsWeights } from "./save-count.ts";
+import { QUIET_MS, SHORT_QUIET_MS } from "./quiet-times.ts";
+import { holdsWeights, SHARE_OF_LARGEST_MIN } from "./save-count.ts";
 import { DRAFT } from "./since-touch.ts";
 
-/** An entry, with the time stamp of its first write since the last declared save. */
+/** A file of this first part of the time between two saves follows the earlier one, as the result of a validation does. */
+const EARLY_SHARE = 1 / 3;
+
+/** An entry, with the times of its first and last write since the last declared save. */
 export interface Write {
   readonly entry: Pick<Scanned, "kind" | "path" | "size">;
   readonly firstAt: number;
+  readonly lastAt: number;
 }
 
 /** What a path has in common with its like in other saves: all but numbers, hashes, and what makes it a draft. */
@@ -23,30 +27,43 @@ export function isWeights(entry: Write["entry"]): boolean {
 }
 
 /**
- * Splits what was written between two marks. The save is the weights, and all that was first written from shortly before them.
- * Without weights, it is everything.
+ * Splits what was written between two marks. The save is the weights, and all that was first written from shortly before them. An
+ * earlier file belongs to it only if it was written once, and not just after the mark before. Without weights, it is everything.
  *
- * @param goneWeightsAt the first write of weights that have been deleted since, such as those of a save without a mark
+ * @param since the time of the mark before, or of the start
  */
 export function findSave<W extends Write>(
   writes: readonly W[],
-  goneWeightsAt = Infinity,
+  since: number,
 ): { readonly save: readonly W[]; readonly others: readonly W[] } {
   const isResult = ({ entry }: Write): boolean => RESULT.test(entry.path);
   const hasOtherWeights = writes.some((write) => isWeights(write.entry) && !isResult(write));
   const candidates = writes.filter(
     (write) => !BYPRODUCT.test(write.entry.path) && !(hasOtherWeights && isResult(write)),
   );
-  const weights = candidates.filter(({ entry }) => isWeights(entry));
+  const allWeights = candidates.filter(({ entry }) => isWeights(entry));
+  const weights = keepLarge(allWeights, ({ entry }) => entry.size);
+  if (weights.length === 0) return { save: candidates, others: [] };
   // A program may create `step-7` long before it has gathered the weights.
   const folders = new Set(weights.map(({ entry }) => dirname(entry.path)).filter((path) => /\d$/.test(path)));
-  const leaders = [...weights, ...candidates.filter(({ entry }) => folders.has(entry.path))];
-  const begunAt = leaders.reduce((at, { firstAt }) => Math.min(at, firstAt), goneWeightsAt);
-  const isEarly = ({ firstAt }: Write): boolean => weights.length > 0 && firstAt < begunAt - QUIET_MS;
-  const others = candidates.filter(isEarly);
-  const otherNames = new Set(others.map(({ entry }) => toSaveName(entry.path)));
-  const isOfSave = ({ entry }: Write): boolean => isWeights(entry) || !otherNames.has(toSaveName(entry.path));
-  return { save: candidates.filter(isOfSave), others };
+  const begunAt = findFirst([...weights, ...candidates.filter(({ entry }) => folders.has(entry.path))]);
+  const isOfSave = (alike: readonly W[]): boolean => {
+    const firstAt = findFirst(alike);
+    const isOnce = alike.every(({ lastAt }) => lastAt - firstAt < SHORT_QUIET_MS);
+    return firstAt >= begunAt - QUIET_MS || (isOnce && firstAt - since > EARLY_SHARE * (begunAt - since));
+  };
+  const byName = [...Map.groupBy(candidates, ({ entry }) => toSaveName(entry.path)).values()];
+  const { true: save = [], false: others = [] } = Object.groupBy(byName, (alike) => `${isOfSave(alike)}`);
+  return { save: save.flat(), others: others.flat() };
+}
+
+function findFirst(writes: readonly Write[]): number {
+  return writes.reduce((at, { firstAt }) => Math.min(at, firstAt), Infinity);
+}
+
+function keepLarge<T>(all: readonly T[], sizeOf: (one: T) => number): readonly T[] {
+  const bytesMin = SHARE_OF_LARGEST_MIN * all.reduce((most, one) => Math.max(most, sizeOf(one)), 0);
+  return all.filter((one) => sizeOf(one) >= bytesMin);
 }
 
 export function countByName(entries: readonly Scanned[]): ReadonlyMap<string, SaveName> {
@@ -61,7 +78,10 @@ export function countByName(entries: readonly Scanned[]): ReadonlyMap<string, Sa
 
 /** The names of the weights; without any, that of the largest files. However they are written, they are no logs. */
 export function listMainNames(names: readonly SaveName[]): readonly string[] {
-  const weights = names.filter(([name]) => WEIGHTS.test(name));
+  const weights = keepLarge(
+    names.filter(([name]) => WEIGHTS.test(name)),
+    ([, , bytes]) => bytes,
+  );
   const main = weights.length > 0 ? weights : names.toSorted(([, , a], [, , b]) => b - a).slice(0, 1);
   return main.map(([name]) => name);
 }

@@ -6,7 +6,7 @@ import type { Scanned } from "../../artifacts/trees/scan-folder.ts";
 type Listed = Pick<Scanned, "kind" | "path" | "size">;
 
 /** A smaller file, such as an array of losses, is no save by itself. */
-const SHARE_OF_LARGEST_MIN = 0.1;
+export const SHARE_OF_LARGEST_MIN = 0.1;
 
 /** Some frameworks' weights have no known ending, but settings are much smaller. */
 export function holdsWeights({ kind, path, size }: Listed): boolean {

@@ -2,7 +2,7 @@ import { basename } from "node:path";
 import { mayBeSave } from "../../../transfer/save-names.ts";
 
 /** Files are stamped by a clock that ticks at least every 10 ms (time(7)). */
-const TICK_MS = 10;
+export const TICK_MS = 10;
 
 /** Whether a file's time stamp is from after the order to stop. Some file systems keep only whole seconds. Both are Unix ms. */
 export function isAfterNotice(stampedAt: number, noticeAt: number): boolean {

@@ -48,6 +48,17 @@ it("knows the names of the restored save, and else takes any write for a save", 
   }
 });
 
+it("forgets a name that the last two saves did not write", () => {
+  using gang = afterFirstSave();
+  for (const name of ["model-2.pt", "model-3.pt"]) {
+    gang.write(0, name, "weights");
+    gang.mark(0);
+    gang.pass(0);
+  }
+  gang.write(0, "step.json", "2");
+  expect(isBegun(gang)).toBe(false);
+});
+
 it("ignores hashes in the names of saves", () => {
   using gang = new TestGang(1);
   gang.write(0, "run-3fa85f64-5717-4562/model.pt", "w");

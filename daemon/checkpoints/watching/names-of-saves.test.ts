@@ -1,0 +1,24 @@
+import { expect, it } from "vitest";
+import { findSave } from "./names-of-saves.ts";
+
+/** Each word is PATH@SECOND, or PATH@FIRST-LAST, since the mark before. Only `*.pt` files are large. */
+function listSave(script: string): string {
+  const writes = script.split(" ").map((word) => {
+    const [, path = "", first = "", last = first] = /^(.*)@(\d+)(?:-(\d+))?$/.exec(word) ?? [];
+    const entry = { kind: "file", path, size: path.endsWith(".pt") ? 1e5 : 10 } as const;
+    return { entry, firstAt: Number(first) * 1_000, lastAt: Number(last) * 1_000 };
+  });
+  return findSave(writes, 0)
+    .save.map(({ entry }) => entry.path)
+    .join(" ");
+}
+
+it.each([
+  ["the weights take long to gather", "state.json@570 model.pt@600", "state.json model.pt"],
+  ["a validation follows each mark", "scores.json@30 best.pt@31 model.pt@600", "model.pt"],
+  ["a loss curve does", "losses.npy@0 model.pt@600 rng.npy@601", "model.pt rng.npy"],
+  ["a history is written all the time", "history.json@300-599 model.pt@600", "model.pt"],
+  ["so are answers", "a/1.json@300 a/2.json@599 model.pt@600", "model.pt"],
+  ["some saves have no mark", "step@199-599 model.pt@200-600", "step model.pt"],
+  ["there are no weights", "a/1.json@1 done@600", "a/1.json done"],
+])("if %s, the save among %s is %s", (_, script, save) => expect(listSave(script)).toBe(save));
