@@ -151,7 +151,7 @@ export function stalledAtTimeLimit(
   const own = steps.filter(({ attempt }) => attempt === number);
   const kept = own.findLast((step) => !isPassedOver(step));
   // Appended results look like a log.
-  if ((kept?.savedBytes ?? 0) > (from?.savedBytes ?? 0)) return null;
+  if ((kept?.resultBytes ?? 0) > (from?.resultBytes ?? 0)) return null;
   const savedIn = steps.findLast(isProgress)?.attempt ?? 0;
   const stalls = 1 + history.filter((past) => past.number > savedIn && isAtTimeLimit(past.outcome)).length;
   const isUnmarked = findNewerWeights(steps)?.attempt === number;

@@ -37,7 +37,7 @@ it("requeues a job for as long as each attempt makes a checkpoint, also in its g
   expect(history.at(-1)?.resumedFromAt).toBe(savedAt);
 });
 
-const MINOR = { snapshot: { generation: 2, kind: "minor" }, savedBytes: 1_000 } as const;
+const MINOR = { snapshot: { generation: 2, kind: "minor" }, resultBytes: 1_000 } as const;
 const PASSED_OVER = {
   snapshot: { generation: 2, kind: "quiet" },
   marking: "active",
@@ -50,7 +50,7 @@ function runToLimits(labels: (nth: number) => Partial<CheckpointRecord>) {
   for (let nth = 0; nth < 30 && cluster.job(job).state.kind !== "failed"; nth++) {
     if (nth > 0) cluster.run(job, "dev1");
     const parts = [{ id: "a".repeat(64), bytes: 1_000, nodes: ["dev1", "dev2"] }];
-    const step = { name: String(nth), at: cluster.now, attempt: nth + 1, parts, savedBytes: 1_000 };
+    const step = { name: String(nth), at: cluster.now, attempt: nth + 1, parts, resultBytes: 1_000 };
     cluster.must({
       kind: "noteCheckpoint",
       at: cluster.now,
@@ -64,7 +64,7 @@ function runToLimits(labels: (nth: number) => Partial<CheckpointRecord>) {
 }
 
 it("requeues a job for as long as it appends results, although they look like a log", () => {
-  const job = runToLimits((nth) => ({ ...MINOR, savedBytes: 1_000 + nth }));
+  const job = runToLimits((nth) => ({ ...MINOR, resultBytes: 1_000 + nth }));
   expect(job).toMatchObject({ attempts: 30, state: { kind: "queued" } });
 });
 

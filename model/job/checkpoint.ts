@@ -91,6 +91,8 @@ export interface CheckpointRecord {
   readonly grown?: string;
   /** The size of the files that may be a save: without uploaded files and the logs of known tools. */
   readonly savedBytes?: number;
+  /** The size of the files that the job has written, also beside the directory, without any that is named as a log. */
+  readonly resultBytes?: number;
   /** The size of one save, if older saves make the checkpoint much larger. */
   readonly oneSaveBytes?: number;
   /** Of the newest large save: the most that one node had saved, and the time until all was replicated. */
@@ -156,6 +158,7 @@ export const checkpointRecord: z.ZodType<CheckpointRecord> = z.object({
     .exactOptional(),
   grown: text.exactOptional(),
   savedBytes: count.exactOptional(),
+  resultBytes: count.exactOptional(),
   oneSaveBytes: count.exactOptional(),
   copy: z.object({ bytes: count, ms: count }).exactOptional(),
   gang: gangWrites.exactOptional(),

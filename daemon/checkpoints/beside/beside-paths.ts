@@ -1,4 +1,4 @@
-import { isKnownLog } from "../../../transfer/save-names.ts";
+import { isKnownLog, mayBeSave } from "../../../transfer/save-names.ts";
 
 /*
  * The root of a checkpoint's tree is the checkpoint directory. The changes that node index N has made to the rest of its working
@@ -20,6 +20,11 @@ export function isBeside(path: string): boolean {
 export function parseBeside(path: string): { readonly node: number; readonly path: string } | null {
   const found = PREFIX.exec(path);
   return found && { node: Number(found[1]), path: path.slice(found[0].length) };
+}
+
+/** Whether the job has written the file, in its directory or beside it, and it is not named as a log. */
+export function mayBeResult({ path, shipped }: { readonly path: string; readonly shipped?: true }): boolean {
+  return shipped !== true && mayBeSave(path);
 }
 
 /** Such an entry says nothing about the job's saves. */

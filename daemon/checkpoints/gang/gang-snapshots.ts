@@ -441,6 +441,7 @@ export class GangSnapshots {
       ...(grown && { grown }),
       ...(isOnlyBeside && { isOnlyBeside }),
       savedBytes: tree.savedBytes,
+      resultBytes: tree.resultBytes,
       ...(hasOldSaves(tree) && { oneSaveBytes: tree.oneSaveBytes }),
       ...(tree.gang.writers > 1 && { gang: tree.gang }),
     };

@@ -1,4 +1,4 @@
-import { isBeside, isOutsideSaves } from "../beside/beside-paths.ts";
+import { isBeside, isOutsideSaves, mayBeResult } from "../beside/beside-paths.ts";
 import type { StoredTree } from "../../artifacts/trees/block-store.ts";
 import type { Comparison } from "./compare-nodes.ts";
 import { RESTORED, withoutHistory, type NodeEntry } from "./merge.ts";
@@ -10,6 +10,7 @@ interface Converted {
   readonly bytes: number;
   /** The share of the files beside the directory. */
   readonly besideBytes: number;
+  readonly resultBytes: number;
   readonly hasWritten: boolean;
   /** The size of the job's own files in the directory, without known logs. */
   readonly savedByGeneration: ReadonlyMap<number, number>;
@@ -37,6 +38,7 @@ export class SoleNode {
       parts: [{ id, bytes, node: 0 }],
       bytes: all.reduce((rest, one) => rest - one.besideBytes, bytes),
       savedBytes: saved.values().reduce((sum, more) => sum + more, 0),
+      resultBytes: all.reduce((sum, one) => sum + one.resultBytes, 0),
       oneSaveBytes: saved
         .entries()
         .reduce((most, [generation, own]) => (generation > RESTORED ? Math.max(most, own) : most), 0),
@@ -57,6 +59,7 @@ function convertSection(tree: StoredTree, digests: readonly string[]): Converted
     manifest: tree.writeEntries(live.map(withoutHistory)),
     bytes: files.reduce((sum, { size }) => sum + size, 0),
     besideBytes: files.reduce((sum, { path, size }) => sum + (isBeside(path) ? size : 0), 0),
+    resultBytes: files.filter(mayBeResult).reduce((sum, { size }) => sum + size, 0),
     hasWritten: saves.some(({ generation }) => generation > RESTORED),
     savedByGeneration,
   };

@@ -1,5 +1,5 @@
 import { ManifestWriter, type FileEntry } from "../../../transfer/manifest.ts";
-import { isBeside, isOutsideSaves } from "../beside/beside-paths.ts";
+import { isBeside, isOutsideSaves, mayBeResult } from "../beside/beside-paths.ts";
 import type { StoredTree } from "../../artifacts/trees/block-store.ts";
 import { mergeNodes, RESTORED, type MergedEntry, type NodeEntry } from "./merge.ts";
 
@@ -17,6 +17,7 @@ export interface Split {
   readonly bytes: number;
   /** As in `CheckpointRecord`. */
   readonly savedBytes: number;
+  readonly resultBytes: number;
   readonly oneSaveBytes: number;
 }
 
@@ -31,7 +32,7 @@ export function splitIntoParts(tree: StoredTree, nodes: readonly (readonly NodeE
       if (entry.kind === "file" && !entry.foreign) firstWith.set(contentKey(entry), node);
   const [sizes, sums] = [
     new Map<number, number>(),
-    { bytes: 0, savedBytes: 0, oneSaveBytes: measureOneSave(nodes) },
+    { bytes: 0, savedBytes: 0, resultBytes: 0, oneSaveBytes: measureOneSave(nodes) },
   ];
   // Twice, because the merged entries would take as much memory again.
   for (const entry of mergeNodes(nodes)) {
@@ -41,6 +42,7 @@ export function splitIntoParts(tree: StoredTree, nodes: readonly (readonly NodeE
     sizes.set(node, (sizes.get(node) ?? 0) + entry.size);
     if (!isBeside(entry.path)) sums.bytes += entry.size;
     if (!entry.shipped && !isOutsideSaves(entry.path)) sums.savedBytes += entry.size;
+    if (mayBeResult(entry)) sums.resultBytes += entry.size;
   }
   const savers = [...sizes.keys()].toSorted((a, b) => a - b);
   const [first = 0] = savers;
