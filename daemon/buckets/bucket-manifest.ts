@@ -16,6 +16,7 @@ const common = {
   shipped: z.literal(true).exactOptional(),
   restamped: z.literal(true).exactOptional(),
   isRemoved: z.literal(true).exactOptional(),
+  replaces: z.tuple([count, z.number()]).readonly().exactOptional(),
 };
 const stamps = { mode: count.max(0o777), mtimeMs: z.number() };
 

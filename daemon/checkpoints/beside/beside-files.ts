@@ -34,7 +34,7 @@ export interface BesideOptions {
 }
 
 /** An entry as a snapshot gets it. */
-export type Listed = Scanned & Pick<Origin, "restamped" | "isRemoved">;
+export type Listed = Scanned & Pick<Origin, "restamped" | "isRemoved" | "replaces">;
 
 type Original = Pick<Scanned, "path" | "size" | "mtimeMs"> & { readonly signature: string };
 
@@ -93,7 +93,7 @@ export class BesideFiles {
   }
 
   /** @param markedAt the time of the job's mark; 0 for none */
-  scan(markedAt: number): void {
+  scan(markedAt: number): ListingChanges {
     const [before, isFirst] = [this.#listing, this.#originals === null];
     const originals = (this.#originals ??= this.#readOriginals());
     const [at, cpu, unreadable] = [this.#options.now(), process.cpuUsage(), new Set<string>()];
@@ -105,7 +105,9 @@ export class BesideFiles {
       this.#listing = this.#hasTooMany ? new Map() : this.#listChanges(originals, unreadable);
     }
     this.detector.take(this.#listing, this.#options.now(), markedAt);
-    this.#followTouch(compareListings(before, this.#listing), markedAt);
+    const changes = compareListings(before, this.#listing);
+    this.#followTouch(changes, markedAt);
+    return changes;
   }
 
   /** Scans may be far apart, so a deletion counts only if its folder has changed since the mark. */
@@ -197,7 +199,13 @@ export class BesideFiles {
         { size: original.size, changedAtMs: original.mtimeMs },
         { size: entry.size, changedAtMs: entry.mtimeMs },
       );
-    const listed: Listed = { ...entry, path, ...(isRestamped && { restamped: true }) };
+    const replaces = entry.kind === "file" && original && ([original.size, original.mtimeMs] as const);
+    const listed: Listed = {
+      ...entry,
+      path,
+      ...(isRestamped && { restamped: true }),
+      ...(replaces && { replaces }),
+    };
     this.#listed.set(entry, listed);
     return listed;
   }

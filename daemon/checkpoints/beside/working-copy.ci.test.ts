@@ -106,11 +106,26 @@ describe("a job that resumes from another", () => {
 
   it("gets its new code, and the files that the other has written", () => {
     using gang = train();
-    gang.restart(
-      () => [".env", "train.py", "best.pt"].forEach((name) => gang.write(0, `../${name}`, "2")),
-      true,
-    );
+    const uploadEdits = () => {
+      upload(gang);
+      for (const name of [".env", "train.py"]) gang.write(0, `../${name}`, "2");
+    };
+    gang.restart(uploadEdits, true);
     expect(gang.files(0, "..")).toMatchObject({ ".env": "2", "train.py": "2", "best.pt": "beside" });
+  });
+
+  it("keeps the files that its user has changed or added, and gets nothing that was built", () => {
+    using gang = train();
+    for (const name of ["../main.o", "../main"]) gang.write(0, name, "old code");
+    fs.chmodSync(gang.path(0, "../main"), 0o755);
+    gang.pass(60_000);
+    gang.restart(() => ["best.pt", "runs/log"].forEach((name) => gang.write(0, `../${name}`, "2")), true);
+    expect(gang.files(0, "..")).toEqual({
+      "best.pt": "2",
+      "runs/log": "2",
+      "runs/step": "beside",
+      "out/step": "1",
+    });
   });
 
   it.each([
@@ -150,6 +165,16 @@ describe("a job that resumes from another", () => {
 });
 
 describe("a change beside the directory", () => {
+  it("begins a save while it is a model that is being written", async () => {
+    using gang = start();
+    gang.pids = [process.pid];
+    gang.write(0, "model.pt", "1");
+    gang.mark(0);
+    gang.pass(0);
+    await using _ = await fs.promises.open(gang.path(0, "../best.pt"), "w");
+    expect(gang.observe(0).save).toMatchObject({ isBegun: true, begunPath: "best.pt" });
+  });
+
   it("is no save, holds none up, and is stored within a minute", () => {
     using gang = start();
     gang.pass(3_000);

@@ -1,14 +1,18 @@
-import { realpathSync } from "node:fs";
+import { lstatSync, realpathSync } from "node:fs";
 import { relative } from "node:path";
-import { storedPath } from "../../../transfer/manifest.ts";
+import { pathOnDisk, storedPath } from "../../../transfer/manifest.ts";
+import { isSameVersion } from "../../artifacts/results/manifest-file.ts";
 import type { StoredTree } from "../../artifacts/trees/block-store.ts";
-import { signature, type Exclusion } from "../../artifacts/trees/scan-folder.ts";
+import { signature, unlessGone, type Exclusion } from "../../artifacts/trees/scan-folder.ts";
 import { RESTORED, type LiveEntry, type MergedEntry, type NodeEntry } from "../gang/merge.ts";
 import { withoutBlocks } from "../restoring/restore-directory.ts";
 import { toExclusion } from "../snapshots/exclusions.ts";
 import { BesideFiles, type BesideOptions } from "./beside-files.ts";
 import { isBeside, parseBeside } from "./beside-paths.ts";
 import { BesideRestore } from "./beside-restore.ts";
+
+/** A build goes by modification times, and so may take these for newer than a source that was edited while the job waited. */
+const BUILT = /\.(?:o|a|so|class|pyc)$/;
 
 export interface CopyOptions {
   readonly folder: string;
@@ -47,6 +51,19 @@ export class WorkingCopy {
     const beside = parseBeside(path);
     if (beside === null || (beside.node !== node && beside.node % savers !== node)) return false;
     return beside.path === "" || !this.#isExcluded?.(beside.path);
+  }
+
+  /** Whether new code supersedes the entry: it was built from the old code, or the new upload has another file there than the old one had. */
+  isOutdated(entry: MergedEntry): boolean {
+    const beside = parseBeside(entry.path);
+    if (beside === null || entry.kind === "folder") return false;
+    if (entry.kind === "file" && ((entry.mode & 0o100) !== 0 || BUILT.test(entry.path))) return true;
+    const found = unlessGone(() => lstatSync(pathOnDisk(this.#options.folder, beside.path)));
+    const [size = -1, changedAtMs = 0] = entry.replaces ?? [];
+    return (
+      found !== null &&
+      !isSameVersion({ size, changedAtMs }, { size: found.size, changedAtMs: found.mtimeMs })
+    );
   }
 
   /** As in `BesideRestore`. The entries are for the attempt's first generation. */

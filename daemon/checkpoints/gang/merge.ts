@@ -17,6 +17,8 @@ export interface Origin {
   readonly restamped?: true;
   /** Beside the directory: the job has removed the entry with which it began. It has the kind `folder`, so it needs no blocks. */
   readonly isRemoved?: true;
+  /** Beside the directory: the size and modification time of the entry with which the job began. */
+  readonly replaces?: readonly [bytes: number, mtimeMs: number];
   /** The same for all hard links to one file. Each has its own `blocks`, so a reader that ignores this makes copies. */
   readonly linkGroup?: string | undefined;
 }

@@ -39,6 +39,8 @@ interface RestorePlace {
   readonly folder: string;
   readonly node: number;
   readonly isExcluded: Exclusion | undefined;
+  /** Whether a job with new code must not get the entry. */
+  readonly isOutdated?: (entry: MergedEntry) => boolean;
 }
 
 /** A folder on its way to a node's view of a checkpoint. */
@@ -159,14 +161,14 @@ function isLarge({ size, offset }: FileEntry): boolean {
 
 function chooseEntries(
   merged: Iterable<MergedEntry>,
-  { folder, node, isExcluded }: RestorePlace,
+  { folder, node, isExcluded, isOutdated }: RestorePlace,
   { hasNewCode = false }: Omit<Restore, "id">,
 ): ReadonlyMap<string, MergedEntry> {
   const saved = withParents(
     entriesForNode(merged, node),
-    ({ path, kind, shipped, restamped, isRemoved }) =>
-      !(hasNewCode && (shipped ?? restamped ?? isRemoved)) &&
-      !isExcluded?.(kind === "folder" ? `${path}/` : path),
+    (entry) =>
+      !(hasNewCode && (entry.shipped ?? entry.restamped ?? entry.isRemoved ?? isOutdated?.(entry))) &&
+      !isExcluded?.(entry.kind === "folder" ? `${entry.path}/` : entry.path),
   );
   const entries = new Map(saved.values().map((entry) => [entry.path, entry]));
   for (const scanned of hasNewCode ? scanFolder(folder, isExcluded).values() : []) {

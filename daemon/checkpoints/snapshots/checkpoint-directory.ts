@@ -258,7 +258,8 @@ export class CheckpointDirectory {
     const folder = this.#ownFolder();
     mkdirSync(folder, { recursive: true });
     const isExcluded: Exclusion = (path) => this.#isExcluded(path) && !this.#copy?.wants(path);
-    return new DirectoryRestore(source, { folder, node: this.#options.node, isExcluded }, from);
+    const isOutdated = (entry: MergedEntry): boolean => this.#copy?.isOutdated(entry) === true;
+    return new DirectoryRestore(source, { folder, node: this.#options.node, isExcluded, isOutdated }, from);
   }
 
   #completeRestore(from: Restore | RestoreSource): void {
@@ -344,7 +345,9 @@ export class CheckpointDirectory {
     this.#observedAtMs = Date.now();
     if (isFresh || this.#now() >= this.#scan.nextAt) this.#rescan();
     const beside = this.#beside;
-    if (beside?.isDue(isFresh ? this.#scan.markedAt : 0)) this.#scanBeside();
+    // The look before SIGTERM is the last that finds the open files.
+    const isLastLook = isFresh && this.#pids.length > 0;
+    if (beside?.isDue(isLastLook ? Infinity : isFresh ? this.#scan.markedAt : 0)) this.#scanBeside();
     const { activeAt, savedBytes, changedAt } = this.#detector;
     const { at, markedAt } = this.#scan;
     return {
@@ -695,7 +698,7 @@ export class CheckpointDirectory {
   #scanBeside(): boolean {
     if (this.#beside === null) return false;
     const before = this.#watch.observe().touch;
-    this.#beside.scan(this.#scan.markedAt);
+    this.#watch.takeBeside(this.#beside.scan(this.#scan.markedAt));
     const { touch } = this.#watch.observe();
     return touch !== before && (touch === "changed" || touch === "missed");
   }

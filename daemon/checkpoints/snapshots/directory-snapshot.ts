@@ -187,6 +187,7 @@ export class DirectorySnapshot {
       ...(old?.shipped ? { shipped: true } : (isUpload || scanned.restamped) && { restamped: true }),
       ...(isUpload && { digest: this.before(scanned.path)?.digest }),
       ...(scanned.isRemoved && { isRemoved: true }),
+      ...(scanned.replaces && { replaces: scanned.replaces }),
       ...(isLog && { log: true }),
     };
   }

@@ -7,7 +7,7 @@ import type { Listing } from "../../artifacts/trees/scan-folder.ts";
 import type { BesideFiles } from "../beside/beside-files.ts";
 import { isBeside, parseBeside } from "../beside/beside-paths.ts";
 import { BegunSave, describeRestored, parseLastSave, UNKNOWN_SAVE } from "./begun-save.ts";
-import { compareListings } from "./listing-changes.ts";
+import { compareListings, type ListingChanges } from "./listing-changes.ts";
 import { OpenWeights } from "./open-weights.ts";
 import type { SaveDetector } from "./save-detector.ts";
 import { isAfterNotice } from "./save-on-notice.ts";
@@ -91,6 +91,10 @@ export class SaveWatch {
     this.#open.take(changes, pids);
   }
 
+  takeBeside(changes: ListingChanges): void {
+    this.#open.take(changes, this.#pids);
+  }
+
   /** @param haveSaversExited with 0, so they have finished the files that they had open */
   observe(haveSaversExited = false): SaveObservation {
     if (haveSaversExited) this.#open.clear();
@@ -125,25 +129,32 @@ export class SaveWatch {
 
   #findBeginning(): string | undefined {
     const { declaredAt } = this.#begun.last;
-    const { isLog } = this.#detector;
     const beganAt = statSync(this.#options.beginMark, { throwIfNoEntry: false })?.ctimeMs ?? 0;
     const written = this.#begun.findBeginning(
       (path) => this.#detector.hasOnlyGrown(path, declaredAt) || this.#detector.isStatus(path),
     );
-    const open = [...this.#open.paths].find((path) => this.#begun.mayBeModel(path) && !isLog(path));
-    return written ?? open ?? (beganAt > declaredAt ? "$GPUMESH_CHECKPOINT_MARK.begin" : undefined);
+    const open = [...this.#open.paths].find((path) => this.#begun.mayBeModel(path) && !this.#isLog(path));
+    return (
+      written ??
+      parseBeside(open ?? "")?.path ??
+      open ??
+      (beganAt > declaredAt ? "$GPUMESH_CHECKPOINT_MARK.begin" : undefined)
+    );
   }
 
   get #touch(): TouchState {
     if (this.#markedAt === 0) return "same";
-    const findDetector = (path: string): SaveDetector =>
-      (isBeside(path) && this.#beside?.detector) || this.#detector;
-    const isLog = (path: string): boolean => findDetector(path).isLog(path);
     // Without weights, the appended lines may be the very work that the job marks.
     const mayBeNewer = (path: string): boolean =>
-      this.#begun.hasWeights && findDetector(path).hasOnlyGrown(path, this.#markedAt);
-    return this.#sinceTouch.classify(this.#isBegun, isLog, mayBeNewer, this.#beside?.sinceTouch);
+      this.#begun.hasWeights && this.#findDetector(path).hasOnlyGrown(path, this.#markedAt);
+    return this.#sinceTouch.classify(this.#isBegun, this.#isLog, mayBeNewer, this.#beside?.sinceTouch);
   }
+
+  #findDetector(path: string): SaveDetector {
+    return (isBeside(path) && this.#beside?.detector) || this.#detector;
+  }
+
+  readonly #isLog = (path: string): boolean => this.#findDetector(path).isLog(path);
 
   /** A file that is open at the end of a save is a database or a log. With plain write access, it may be the next save. */
   #noteHeld(): (path: string) => boolean {
