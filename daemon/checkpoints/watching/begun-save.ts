@@ -53,6 +53,9 @@ export class BegunSave {
   /** Of each name, the first weights that were written and deleted since, such as those of a save without a mark. */
   readonly #gone = new Map<string, Write>();
 
+  /** No daemon has seen some of those writes, so a file that was written all the time may seem to be written once. */
+  #hasGap = false;
+
   constructor(last: LastSave) {
     this.#last = last;
     this.#keep(last);
@@ -115,6 +118,7 @@ export class BegunSave {
       // A file that was moved or copied here may have older times.
       const times = [birthtimeMs, stampedAt].filter((at) => at > declaredAt);
       this.#noteWrite(path, Math.min(ctimeMs, ...times));
+      this.#hasGap ||= isFirst;
     }
   }
 
@@ -151,13 +155,17 @@ export class BegunSave {
       const isKept = entry && isBeforeMark(entry, firstAt, endedAt) && !isHeld(path);
       return isKept ? { entry, firstAt, lastAt: Math.max(firstAt, findLastWrite(entry)) } : [];
     });
-    const { save, others } = findSave([...writes, ...this.#gone.values()], this.#last.declaredAt);
+    const isKnown = ({ entry }: Write): boolean => this.#names.has(toSaveName(entry.path));
+    const trustsNames = this.#hasGap && writes.some((write) => isWeights(write.entry) && isKnown(write));
+    const certain = trustsNames ? writes.filter(isKnown) : writes;
+    const { save, others } = findSave([...certain, ...this.#gone.values()], this.#last.declaredAt);
     const entries = save.flatMap(
       ({ entry }) => (this.#listing.get(entry.path) === entry && this.#listing.get(entry.path)) || [],
     );
     this.#written.clear();
     this.#named.clear();
     this.#gone.clear();
+    this.#hasGap = false;
     const stillThere = this.#last.lastPaths.filter((path) => this.#listing.has(path));
     if (entries.length === 0) return this.#keep({ ...this.#last, declaredAt, lastPaths: stillThere });
 

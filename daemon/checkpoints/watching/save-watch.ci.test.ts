@@ -59,6 +59,16 @@ it("forgets a name that the last two saves did not write", () => {
   expect(isBegun(gang)).toBe(false);
 });
 
+it("learns no new name from writes that no daemon has seen", () => {
+  using gang = afterFirstSave();
+  for (const name of ["history.json", "model-2.pt"]) gang.write(0, name, "1");
+  gang.mark(0);
+  gang.restartDaemons();
+  gang.pass(0);
+  gang.write(0, "history.json", "2");
+  expect(isBegun(gang)).toBe(false);
+});
+
 it("ignores hashes in the names of saves", () => {
   using gang = new TestGang(1);
   gang.write(0, "run-3fa85f64-5717-4562/model.pt", "w");
