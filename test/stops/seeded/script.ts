@@ -5,6 +5,8 @@ import type { Interruption, Traits, Work } from "./traits.ts";
 /** The files of the upload. */
 export const PROJECT = { "config.json": "{}\n", "best.pt": "an old model\n", "stale.txt": "delete me\n" };
 
+/** If a program saves sooner after its first step, no time stamp tells the files of its steps from those of the save. */
+const TRAINING_MS_MIN = 3_500;
 const QUEUE_ITEMS = 12;
 const DATABASE_PAGES = 4;
 const SMALL_BYTES = 64;
@@ -166,6 +168,7 @@ class Script {
   /** Real steps take long enough for the mesh to store the last save. The test ends this wait once it has. */
   #train(): void {
     this.#work();
+    this.#pause(TRAINING_MS_MIN);
     this.#add({ kind: "wait", meanwhile: this.background });
     this.#work();
   }
