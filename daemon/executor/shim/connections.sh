@@ -12,14 +12,46 @@ read_open_files() {
 
 # Prints the processes that have any file open. Those of other users may not be readable.
 list_readable() {
-  printf '%s\n' "$open_files" | list_owners
+  printf '%s\n' "$open_files" | list_first_words
 }
 
-# list_listeners TABLE...: prints the processes that have a listening socket in these files of proc_net(5).
-list_listeners() {
-  sed -nE -e 's/^ *[0-9]+: [^ ]+ [^ ]+ 0A( +[^ ]+){5} +([0-9]+) .*/ rw socket:[\2] ./p' \
-    -e 's/^[^ ]+: [^ ]+ [^ ]+ 00010000 [^ ]+ [^ ]+ +([0-9]+).*/ rw socket:[\1] ./p' "$@" 2>/dev/null | list_holders
+# Reads the sockets in the network of process $1 into sockets, from the tables of proc_net(5). An address is a port or a path.
+#   ADDRESS tcp|unix socket:[INODE] .   a listening socket
+#   ADDRESS calls socket:[INODE] .      a TCP connection to this machine
+#   ADDRESS called                      a connection to a Unix socket, whose caller the table does not name
+#   ADDRESS closed                      either end of a TCP connection within this machine that was closed in the last minute
+read_sockets() {
+  ends='^ *[0-9]*: \([^ ]*\):\([^ ]*\) \1:\([^ ]*\)'
+  inode='\(  *[^ ][^ ]*\)\{5\}  *\([0-9][0-9]*\) .*'
+  sockets=$(
+    # Not every sed has back-references in extended expressions.
+    sed -n -e "s/^ *[0-9]*: [^ ]*:\([^ ]*\) [^ ]* 0A$inode/\1 tcp socket:[\3] ./p" \
+      -e "/ 01 /s/$ends 01$inode/\3 calls socket:[\5] ./p" \
+      -e "/ 06 /s/$ends 06 .*/\2 closed\\
+\3 closed/p" "/proc/$1/net/tcp" "/proc/$1/net/tcp6" 2>/dev/null
+    sed -nE -e 's/^[^ ]+: [^ ]+ [^ ]+ 00010000 [^ ]+ [^ ]+ +([0-9]+) ([^ ]+).*/\2 unix socket:[\1] ./p' \
+      -e 's/^[^ ]+: [^ ]+ [^ ]+ 00000000 000[15] 0[23] +[0-9]+ ([^ ]+).*/\1 called/p' "/proc/$1/net/unix" 2>/dev/null
+  )
 }
+
+# list_listeners KINDS [ADDRESSES]: prints the processes that listen; with ADDRESSES, only those that listen there.
+list_listeners() {
+  printf '%s\n' "$sockets" | grep -aE "^[^ ]+ ($1) " | while read -r address _ socket; do
+    [ $# = 1 ] || has "$2" "$address" || continue
+    printf ' rw %s\n' "$socket"
+  done | list_holders
+}
+
+# list_called KINDS PID...: prints the processes that listen where these are connected, or where a connection of KINDS ends.
+list_called() (
+  kinds=$1
+  shift
+  calls=$(IFS='|' && printf '%s\n' "$open_files" | sed -nE "s/^($*) rw socket:/ calls socket:/p")
+  list_listeners 'tcp|unix' "$(
+    printf '%s\n' "$sockets" | grep -aE " ($kinds)\$" | list_first_words
+    [ -z "$calls" ] || printf '%s\n' "$sockets" | grep -aF -e "$calls" | list_first_words
+  )"
+)
 
 # follow_pipes MODE OTHER_MODE PID...: prints the processes, those at the other ends of what they have open with MODE, and so on.
 follow_pipes() (
@@ -38,9 +70,9 @@ follow_pipes() (
 # Prints the processes whose line in open_files has one of the texts on stdin.
 list_holders() {
   texts=$(cat)
-  [ -z "$texts" ] || printf '%s\n' "$open_files" | grep -aF -e "$texts" | list_owners
+  [ -z "$texts" ] || printf '%s\n' "$open_files" | grep -aF -e "$texts" | list_first_words
 }
 
-list_owners() {
+list_first_words() {
   cut -d ' ' -f 1 | uniq | tr '\n' ' '
 }

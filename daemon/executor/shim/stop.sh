@@ -13,6 +13,8 @@
 SUSPEND_MAX=100
 LAUNCHER_MAX=1000
 SERVICE_MAX=500
+# How often it looks who is connected to whom.
+CALLS_EVERY=20
 
 stop_phase=
 asked=
@@ -37,6 +39,7 @@ advance_stop() {
     running_savers="$running_savers $savers $traps"
     record_savers
     half_time=$(((now + kill_at) / 2))
+    follow_calls
     ask_savers
     ask $traps
     # A running cluster of Ray kills the workers of a driver that has exited, even those that save.
@@ -45,6 +48,7 @@ advance_stop() {
   fi
   record_savers
   if [ "$stop_phase" = saving ]; then
+    [ "$now" -lt "$((calls_read + CALLS_EVERY))" ] || follow_calls
     ask_savers
     ! is_any_running $(except "$blocked" $savers) || return 0
     # A shell runs its trap only when the program that it waits for has ended.
@@ -116,25 +120,24 @@ sort_group() {
   done
 }
 
-# Finds who serves a saver, and who does not:
-#   servers     programs that listen and were started with `&`, and all below them; none below a saver or launcher
-#   clients     the savers that are no servers, and do not read a server's output
+# Finds who may serve a saver, and who does not:
+#   ports       savers that listen; none below another saver or a launcher
+#   servers     these, and all below them
+#   callers     the savers that a server may wait for, which are not those that read its output
 #   workers     savers that another saver has started as multiprocessing does; no ranks, which have a port while their parent has none
-#   bystanders  the others that no saver can need
+#   bystanders  the others that no saver is known to need
 find_servers_and_bystanders() {
-  servers='' clients='' workers='' bystanders=''
+  ports='' servers='' used='' callers='' workers='' bystanders='' listeners='' tcp_listeners=''
   [ -n "$savers$helpers" ] || return 0
   read_open_files $(except "$helpers" $members)
-  set -- $savers $helpers
-  tcp_listeners=$(list_listeners "/proc/$1/net/tcp" "/proc/$1/net/tcp6")
-  listeners=$tcp_listeners$(list_listeners "/proc/$1/net/unix")
-  for pid in $listeners; do
-    # A shell makes its background programs ignore QUIT.
-    read_process "$pid" && [ "$((ignored & QUIT_BIT))" != 0 ] || continue
-    has "$launchers $services" "$pid" || is_below "$savers $launchers $services" "$pid" || servers="$servers $pid"
+  read_sockets $savers $helpers
+  tcp_listeners=$(list_listeners tcp)
+  listeners=$tcp_listeners$(list_listeners unix)
+  for pid in $savers; do
+    ! has "$listeners" "$pid" || is_below "$savers $launchers $services" "$pid" || ports="$ports $pid"
   done
-  for pid in $savers $others; do ! is_below "$servers" "$pid" || servers="$servers $pid"; done
-  clients=$(except "$(follow_pipes -w r- $servers) $blocked" $savers)
+  servers=$(list_families $ports)
+  callers=$(except "$(except "$servers" $(follow_pipes -w r- $servers)) $blocked" $savers)
 
   needed=$savers
   for pid in $savers; do
@@ -144,22 +147,76 @@ find_servers_and_bystanders() {
   done
 
   piped="$(follow_pipes -w r- $savers $traps $launchers) $(follow_pipes r- -w $savers)"
+  # Where a saver listens, another listener may be its client, and so is suspended until it is called.
+  if [ -n "$savers" ] && [ -z "$(among "$listeners" $savers)" ]; then
+    piped="$piped $(follow_pipes -w r- $(list_families $(among "$listeners" $others)))"
+  fi
   readable=$(list_readable)
-  for pid in $(except "$helpers $servers $piped" $others); do
+  for pid in $(except "$helpers $piped" $others); do
     # What copies the output of a batch script ignores TERM, and a trap may run only after a `sleep`.
     has "$readable" "$pid" && read_process "$pid" && [ "$((ignored & TERM_BIT))" = 0 ] && [ "$name" != sleep ] || continue
     is_below "$needed $helpers $services" "$pid" || bystanders="$bystanders $pid"
   done
 }
 
-# Asks each saver that no other saver needs any more. A worker may be what really saves, and a server may be a rank beside
-# others that have a port. So these wait only for half of the grace period.
+# Continues the bystanders that a running process is connected to, and adds the servers that show a caller to `used`.
+follow_calls() {
+  calls_read=$now
+  unused=$(except "$used $asked" $ports)
+  [ -n "$savers" ] && [ -n "$unused$(among "$listeners" $bystanders)" ] || return 0
+  for saver in $savers; do ! read_process "$saver" || break; done
+  read_sockets "$saver"
+  read_open_files $(except "$helpers" $members)
+  woken=$(among "$(list_called called $(except "$bystanders $suspended" $members))" $bystanders)
+  if [ -n "$woken" ]; then
+    woken=$(among "$bystanders" $(follow_pipes -w r- $(list_families $woken)))
+    bystanders=$(except "$woken" $bystanders)
+    echo $suspended $bystanders >"$dir/suspended"
+    kill -s CONT $woken
+  fi
+  for port in $unused; do
+    family=$(list_families $(list_ranks_beside "$port"))
+    [ -z "$(among "$family" $(list_called 'called|closed' $(except "$family $bystanders" $callers $others)))" ] || used="$used $family"
+  done
+}
+
+# Prints saver $1, and if multiprocessing has started it, the other ports of its parent. Their calls make none a server.
+list_ranks_beside() {
+  if read_process "$1" && is_forked_or_spawned "$1"; then
+    ranks_parent=$parent
+    for pid in $ports; do
+      recall "$pid"
+      [ "$parent" != "$ranks_parent" ] || printf '%s ' "$pid"
+    done
+  else
+    echo "$1"
+  fi
+}
+
+# Prints the processes, and the members below them.
+list_families() {
+  [ $# != 0 ] || return 0
+  for pid in $members; do
+    if has "$*" "$pid" || is_below "$*" "$pid"; then printf '%s ' "$pid"; fi
+  done
+}
+
+# among LIST WORD...: prints the words that are in the list.
+among() {
+  list=$1
+  shift
+  for word; do ! has "$list" "$word" || printf '%s ' "$word"; done
+}
+
+# Asks each saver that no other saver needs any more. A worker or an unused server may be what really saves, and a used
+# server may be a rank beside others that have a port. So these wait only for half of the grace period.
 ask_savers() {
-  [ "$now" -lt "$half_time" ] || workers='' clients=$(except "$tcp_listeners" $clients)
+  [ "$now" -lt "$half_time" ] || workers='' servers='' callers=$(except "$tcp_listeners" $callers)
   for saver in $(except "$asked" $savers); do
     recall "$saver"
     if has "$workers" "$saver" && is_any_running "$parent"; then continue; fi
-    if has "$servers" "$saver" && is_any_running $clients; then continue; fi
+    if has "$used" "$saver" && is_any_running $(except "$used" $callers); then continue; fi
+    if has "$servers" "$saver" && is_any_running $(except "$servers" $callers); then continue; fi
     ask "$saver"
   done
 }
@@ -251,7 +308,6 @@ recall() {
 }
 
 TERM_BIT=$((1 << 14))
-QUIT_BIT=$((1 << 2))
 ILL_BIT=$((1 << 3))
 # BUS, FPE and SEGV.
 FAULT_BITS=$((1 << 6 | 1 << 7 | 1 << 10))

@@ -57,25 +57,31 @@ if os.fork() == 0: time.sleep(1000)
 exec(open("save.py").read())
 `;
 
-/** With `catches`, it closes its port at TERM, and takes a second to exit. */
+/** With `catches`, it closes its port at TERM, and takes a second to exit. Like Node.js, it does not ignore QUIT after `&`. */
 const SERVER = `
 import os, signal, socket, sys, time
-port = socket.create_server(("127.0.0.1", 0))
+signal.signal(signal.SIGQUIT, signal.SIG_DFL)
+port = socket.create_server("socket", family=socket.AF_UNIX) if "unix" in sys.argv else socket.create_server(("127.0.0.1", 0))
 if "catches" in sys.argv: signal.signal(signal.SIGTERM, lambda *_: (port.close(), time.sleep(1), os._exit(0)))
 os.symlink(str(port.getsockname()[1]), "port")
 while True: port.accept()[0].sendall(b"42")
 `;
 
-/** It goes on after a failed request. With `catches`, it makes 15 more requests after TERM. */
+/** It goes on after a failed request. With `catches`, it makes 15 more requests after TERM, or `slowly` 90. */
 const CLIENT = `
 import os, signal, socket, sys, time
 left = [1e9]
-if "catches" in sys.argv: signal.signal(signal.SIGTERM, lambda *_: left.insert(0, 15))
+if "catches" in sys.argv: signal.signal(signal.SIGTERM, lambda *_: left.insert(0, 90 if "slowly" in sys.argv else 15))
 if "listens" in sys.argv: port = socket.create_server(("127.0.0.1", 0))
 while not os.path.islink("port"): time.sleep(0.05)
+def ask():
+    with socket.socket(socket.AF_UNIX if "unix" in sys.argv else socket.AF_INET) as line:
+        line.connect("socket" if "unix" in sys.argv else ("127.0.0.1", int(os.readlink("port"))))
+        line.recv(2)
+ask()
 print("ready", flush=True)
 while left[0] > 0:
-    try: socket.create_connection(("127.0.0.1", int(os.readlink("port")))).recv(2)
+    try: ask()
     except OSError: print("no answer", flush=True)
     left[0] -= 1
     time.sleep(0.1)
@@ -136,6 +142,14 @@ print("ready", flush=True)
 time.sleep(1000)
 `;
 
+/** At TERM, it goes on until the first of the ranks has saved. */
+const SIDECAR = `
+import os, signal, time
+signal.signal(signal.SIGTERM, lambda *_: None)
+os.mkdir("start1"), os.mkdir("stop1")
+while not os.path.exists("stop0"): time.sleep(0.05)
+`;
+
 /** Registers the tests for commands that have work to save when they are told to stop. */
 export function testStopping(open: () => ProcessHarness): void {
   describe("a command that is told to stop", () => {
@@ -156,6 +170,7 @@ export function testStopping(open: () => ProcessHarness): void {
       writeFileSync(join(harness.root, "deaf.py"), DEAF_DRIVER);
       writeFileSync(join(harness.root, "wrap.py"), WRAPPER);
       writeFileSync(join(harness.root, "rank.py"), RANK);
+      writeFileSync(join(harness.root, "sidecar.py"), SIDECAR);
       writeFileSync(
         join(harness.root, "fork.py"),
         'import os\nos.wait() if os.fork() else exec(open("save.py").read())',
@@ -270,7 +285,13 @@ export function testStopping(open: () => ProcessHarness): void {
 
     it.each([
       "SERVE & ASK catches",
+      "timeout 900 SERVE & ASK catches",
+      "python3 drive.py SERVE & python3 drive.py ASK catches",
+      "SERVE & ASK catches listens",
+      "SERVE unix & ASK unix catches listens",
       "SERVE catches & ASK catches",
+      "SERVE catches & ASK catches listens",
+      "SERVE unix catches & ASK unix catches",
       "SERVE catches & ASK catches & wait",
       "SERVE catches & python3 launch.py ASK catches listens & wait",
       "python3 engine.py fork python3 1",
@@ -280,6 +301,19 @@ export function testStopping(open: () => ProcessHarness): void {
       expect(await harness.executor.endPart(part, 600_000)).toEqual({ kind: "gone" });
       expect(harness.output(command)).not.toContain("no answer");
       expect(saves(command)).toBe(1);
+    });
+
+    it("keeps a server that is in use beyond half of the grace period", async () => {
+      const command = await start(withServer("SERVE catches & ASK catches slowly"));
+      await harness.executor.endPart(part, 16_000);
+      expect(harness.output(command)).not.toContain("no answer");
+      expect(saves(command)).toBe(1);
+    });
+
+    it("signals ranks at once that a script has started", async () => {
+      const command = await start("python3 rank.py 0 & python3 rank.py 1");
+      await harness.executor.endPart(part, 600_000);
+      expect(saves(command)).toBe(2);
     });
 
     it("keeps the engine of vLLM beyond half of the grace period, and does not count its code", async () => {
@@ -300,7 +334,7 @@ export function testStopping(open: () => ProcessHarness): void {
 
     it.each([
       ["python3 deaf.py", 1],
-      ["python3 rank.py 0 & python3 rank.py 1", 2],
+      ["python3 rank.py 0 & python3 sidecar.py & wait", 1],
     ])("leaves half of the grace period to a saver that only seems to serve: %s", async (line, count) => {
       const command = await start(line);
       await harness.executor.endPart(part, 12_000);
