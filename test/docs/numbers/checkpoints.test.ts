@@ -10,7 +10,7 @@ import { STATUS_REWRITES } from "../../../daemon/checkpoints/watching/save-detec
 import { STALE_MS_MAX, UNMARKED_SAVES_MAX } from "../../../daemon/checkpoints/gang/snapshot-policy.ts";
 import { PASS_EVERY_MS } from "../../../daemon/disk-space/collector.ts";
 import { PREFETCHED_IMAGE_MS } from "../../../daemon/executor/containers/pulled-images.ts";
-import { NO_SAVE_BYTES_MAX } from "../../../model/job/checkpoint.ts";
+import { NO_SAVE_BYTES_MAX, SAVE_NAMES_MAX } from "../../../model/job/checkpoint.ts";
 import { UNSAVED_MS_MAX } from "../../../model/job/declared-saves.ts";
 import { NOTICE_MS } from "../../../model/job/job.ts";
 import { RETENTION_MS } from "../../../model/job/retention.ts";
@@ -34,6 +34,9 @@ itStates("docs/reference/checkpoints.md", [
   `on all nodes for ${seconds(QUIET_MS)}, or for up to ${seconds(QUIET_MS_MAX)}`,
   `change ${STATUS_REWRITES} times or more`,
   `still no mark after ${seconds(STALE_MS_MAX.between)}`,
+  `After ${UNMARKED_SAVES_MAX} saves in a row`,
+  `first wrote from ${seconds(QUIET_MS)} before them`,
+  `there are over ${SAVE_NAMES_MAX}`,
   `up to ${DELAY_FACTOR} times the longest delay`,
   `over ${COPIED_BYTES_MAX / 1e9} GB of files change`,
   `to at most ${minutes(STOP_GRACE_SECONDS_MAX * 1_000)}`,
@@ -41,10 +44,7 @@ itStates("docs/reference/checkpoints.md", [
 
 itStates("docs/jobs/stopping.md", [`grace period, ${seconds(NOTICE_MS)} by default`]);
 
-itStates("docs/reference/stopping.md", [
-  `from ${QUIET_BEFORE_SIGTERM_MS / 1_000} s before SIGTERM`,
-  `After ${UNMARKED_SAVES_MAX} saves in a row`,
-]);
+itStates("docs/reference/stopping.md", [`from ${QUIET_BEFORE_SIGTERM_MS / 1_000} s before SIGTERM`]);
 
 itStates("docs/jobs/test-resume.md", [`waits at most ${WAIT_MINUTES_DEFAULT} minutes`]);
 
