@@ -12,7 +12,7 @@ import { isBeforeMark } from "./since-touch.ts";
 const lastSave = z.object({
   /** The time stamp up to which all is part of the last declared save, or of the directory with which the attempt began. */
   declaredAt: z.number(),
-  /** Those of the last two saves, with the counts of the last; null if they are not known. */
+  /** Those of all saves so far, with the counts of the last one; null if they are not known. */
   names: z.array(saveName).readonly().nullable(),
   /** Of each name, the entry that the last save has written last. */
   lastPaths: z.array(z.string()).readonly(),
@@ -169,9 +169,7 @@ export class BegunSave {
     const stillThere = this.#last.lastPaths.filter((path) => this.#listing.has(path));
     if (entries.length === 0) return this.#keep({ ...this.#last, declaredAt, lastPaths: stillThere });
 
-    // A program may take turns between two names.
-    const ofLastSave = this.#last.names?.filter(([, count]) => count > 0);
-    const names = new Map(ofLastSave?.map(([name]): [string, SaveName] => [name, [name, 0, 0]]));
+    const names = new Map(this.#last.names?.map(([name]): [string, SaveName] => [name, [name, 0, 0]]));
     for (const { entry } of others) names.delete(toSaveName(entry.path));
     for (const [name, counted] of countByName(entries)) names.set(name, counted);
     this.#keep({ declaredAt, names: [...names.values()], lastPaths: listLastPaths(entries) });

@@ -17,6 +17,7 @@ it.each([
   ["the weights take long to gather", "state.json@570 model.pt@600", "state.json model.pt"],
   ["a validation follows each mark", "scores.json@30 best.pt@31 model.pt@600", "model.pt"],
   ["a loss curve does", "losses.npy@0 model.pt@600 rng.npy@601", "model.pt rng.npy"],
+  ["small shards come first", "a-1.bin@580 a-2.bin@590 optimizer.pt@600", "a-1.bin a-2.bin optimizer.pt"],
   ["a history is written all the time", "history.json@300-599 model.pt@600", "model.pt"],
   ["so are answers", "a/1.json@300 a/2.json@599 model.pt@600", "model.pt"],
   ["some saves have no mark", "step@199-599 model.pt@200-600", "step model.pt"],

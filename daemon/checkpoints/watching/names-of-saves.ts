@@ -1,5 +1,5 @@
 import { dirname } from "node:path";
-import type { SaveName } from "../../../model/job/checkpoint.ts";
+import { NO_SAVE_BYTES_MAX, type SaveName } from "../../../model/job/checkpoint.ts";
 import { BYPRODUCT, RESULT, TABLE, WEIGHTS } from "../../../transfer/save-names.ts";
 import type { Scanned } from "../../artifacts/trees/scan-folder.ts";
 import { QUIET_MS, SHORT_QUIET_MS } from "./quiet-times.ts";
@@ -42,7 +42,11 @@ export function findSave<W extends Write>(
     (write) => !BYPRODUCT.test(write.entry.path) && !(hasOtherWeights && isResult(write)),
   );
   const allWeights = candidates.filter(({ entry }) => isWeights(entry));
-  const weights = keepLarge(allWeights, ({ entry }) => entry.size);
+  const large = new Set(keepLarge(allWeights, ({ entry }) => entry.size));
+  const largeAt = findFirst([...large]);
+  const isEarly = (at: number, begunAt: number): boolean => at - since <= EARLY_SHARE * (begunAt - since);
+  // Small ones that follow the mark before are something else, such as a loss curve.
+  const weights = allWeights.filter((write) => large.has(write) || !isEarly(write.firstAt, largeAt));
   if (weights.length === 0) return { save: candidates, others: [] };
   // A program may create `step-7` long before it has gathered the weights.
   const folders = new Set(weights.map(({ entry }) => dirname(entry.path)).filter((path) => /\d$/.test(path)));
@@ -50,7 +54,7 @@ export function findSave<W extends Write>(
   const isOfSave = (alike: readonly W[]): boolean => {
     const firstAt = findFirst(alike);
     const isOnce = alike.every(({ lastAt }) => lastAt - firstAt < SHORT_QUIET_MS);
-    return firstAt >= begunAt - QUIET_MS || (isOnce && firstAt - since > EARLY_SHARE * (begunAt - since));
+    return firstAt >= begunAt - QUIET_MS || (isOnce && !isEarly(firstAt, begunAt));
   };
   const byName = [...Map.groupBy(candidates, ({ entry }) => toSaveName(entry.path)).values()];
   const { true: save = [], false: others = [] } = Object.groupBy(byName, (alike) => `${isOfSave(alike)}`);
@@ -63,7 +67,7 @@ function findFirst(writes: readonly Write[]): number {
 
 function keepLarge<T>(all: readonly T[], sizeOf: (one: T) => number): readonly T[] {
   const bytesMin = SHARE_OF_LARGEST_MIN * all.reduce((most, one) => Math.max(most, sizeOf(one)), 0);
-  return all.filter((one) => sizeOf(one) >= bytesMin);
+  return all.filter((one) => sizeOf(one) >= Math.min(bytesMin, NO_SAVE_BYTES_MAX));
 }
 
 export function countByName(entries: readonly Scanned[]): ReadonlyMap<string, SaveName> {

@@ -1,5 +1,5 @@
 import { basename } from "node:path";
-import { WEIGHTS } from "../../../transfer/save-names.ts";
+import { mayBeSave, WEIGHTS } from "../../../transfer/save-names.ts";
 import type { ListingChanges } from "./listing-changes.ts";
 import { isWeights } from "./names-of-saves.ts";
 import { findOpenForWriting } from "./writers.ts";
@@ -22,7 +22,9 @@ export class OpenWeights {
     if (paths.size === 0) return;
     const open = new Map(pids.map((pid) => [pid, findOpenForWriting([pid])]));
     // A job that goes on to other files has not been cut off.
-    const hasGoneOn = changed.some(({ path }) => !this.#writers.has(path));
+    const hasGoneOn =
+      pids.length > 0 &&
+      changed.some(({ kind, path }) => kind === "file" && !this.#writers.has(path) && mayBeSave(path));
     for (const path of paths) {
       const writers = pids.filter((pid) => {
         const access = open.get(pid)?.get(basename(path));

@@ -48,7 +48,7 @@ it("knows the names of the restored save, and else takes any write for a save", 
   }
 });
 
-it("forgets a name that the last two saves did not write", () => {
+it("keeps a name that only an earlier save has written", () => {
   using gang = afterFirstSave();
   for (const name of ["model-2.pt", "model-3.pt"]) {
     gang.write(0, name, "weights");
@@ -56,7 +56,7 @@ it("forgets a name that the last two saves did not write", () => {
     gang.pass(0);
   }
   gang.write(0, "step.json", "2");
-  expect(isBegun(gang)).toBe(false);
+  expect(isBegun(gang)).toBe(true);
 });
 
 it("learns no new name from writes that no daemon has seen", () => {
@@ -88,6 +88,18 @@ it.each([
   const file = await fs.promises.open(gang.path(0, name), "w");
   expect(isBegun(gang)).toBe(isSave);
   await file.close();
+  expect(isBegun(gang)).toBe(false);
+});
+
+it("takes weights for cut off if their writer has gone, and only logs follow", async () => {
+  using gang = afterFirstSave();
+  gang.pids = [process.pid];
+  await using _ = await fs.promises.open(gang.path(0, "best.pt"), "w");
+  gang.observe(0);
+  gang.pids = [process.ppid];
+  gang.write(0, "train.log", "Killed");
+  expect(isBegun(gang)).toBe(true);
+  gang.write(0, "answer.json", "1");
   expect(isBegun(gang)).toBe(false);
 });
 
