@@ -114,7 +114,7 @@ describe("a job that resumes from another", () => {
     expect(gang.files(0, "..")).toMatchObject({ ".env": "2", "train.py": "2", "best.pt": "beside" });
   });
 
-  it("keeps the files that its user has changed or added, and gets nothing that was built", () => {
+  it("keeps the files that its user has changed or added, and builds anew", () => {
     using gang = train();
     for (const name of ["../main.o", "../main"]) gang.write(0, name, "old code");
     fs.chmodSync(gang.path(0, "../main"), 0o755);
@@ -124,8 +124,12 @@ describe("a job that resumes from another", () => {
       "best.pt": "2",
       "runs/log": "2",
       "runs/step": "beside",
+      main: "old code",
+      "main.o": "old code",
       "out/step": "1",
     });
+    for (const name of ["../main.o", "../main"])
+      expect(fs.statSync(gang.path(0, name)).mtimeMs).toBeLessThan(1);
   });
 
   it.each([

@@ -12,7 +12,7 @@ import { isBeside, parseBeside } from "./beside-paths.ts";
 import { BesideRestore } from "./beside-restore.ts";
 
 /** A build goes by modification times, and so may take these for newer than a source that was edited while the job waited. */
-const BUILT = /\.(?:o|a|so|class|pyc)$/;
+const BUILT = /\.(?:o|a|so|class)$/;
 
 export interface CopyOptions {
   readonly folder: string;
@@ -53,17 +53,16 @@ export class WorkingCopy {
     return beside.path === "" || !this.#isExcluded?.(beside.path);
   }
 
-  /** Whether new code supersedes the entry: it was built from the old code, or the new upload has another file there than the old one had. */
-  isOutdated(entry: MergedEntry): boolean {
+  /** The entry as a job with new code gets it; null if the new upload has another file there than the old one had. */
+  fitToNewCode(entry: MergedEntry): MergedEntry | null {
     const beside = parseBeside(entry.path);
-    if (beside === null || entry.kind === "folder") return false;
-    if (entry.kind === "file" && ((entry.mode & 0o100) !== 0 || BUILT.test(entry.path))) return true;
+    if (beside === null || entry.kind === "folder") return entry;
     const found = unlessGone(() => lstatSync(pathOnDisk(this.#options.folder, beside.path)));
     const [size = -1, changedAtMs = 0] = entry.replaces ?? [];
-    return (
-      found !== null &&
-      !isSameVersion({ size, changedAtMs }, { size: found.size, changedAtMs: found.mtimeMs })
-    );
+    if (found && !isSameVersion({ size, changedAtMs }, { size: found.size, changedAtMs: found.mtimeMs }))
+      return null;
+    const isBuilt = entry.kind === "file" && ((entry.mode & 0o100) !== 0 || BUILT.test(entry.path));
+    return isBuilt ? { ...entry, mtimeMs: 0 } : entry;
   }
 
   /** As in `BesideRestore`. The entries are for the attempt's first generation. */

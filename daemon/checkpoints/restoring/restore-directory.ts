@@ -39,8 +39,8 @@ interface RestorePlace {
   readonly folder: string;
   readonly node: number;
   readonly isExcluded: Exclusion | undefined;
-  /** Whether a job with new code must not get the entry. */
-  readonly isOutdated?: (entry: MergedEntry) => boolean;
+  /** As in `WorkingCopy`. */
+  readonly fitToNewCode: (entry: MergedEntry) => MergedEntry | null;
 }
 
 /** A folder on its way to a node's view of a checkpoint. */
@@ -161,14 +161,15 @@ function isLarge({ size, offset }: FileEntry): boolean {
 
 function chooseEntries(
   merged: Iterable<MergedEntry>,
-  { folder, node, isExcluded, isOutdated }: RestorePlace,
+  { folder, node, isExcluded, fitToNewCode }: RestorePlace,
   { hasNewCode = false }: Omit<Restore, "id">,
 ): ReadonlyMap<string, MergedEntry> {
+  const own = entriesForNode(merged, node);
   const saved = withParents(
-    entriesForNode(merged, node),
-    (entry) =>
-      !(hasNewCode && (entry.shipped ?? entry.restamped ?? entry.isRemoved ?? isOutdated?.(entry))) &&
-      !isExcluded?.(entry.kind === "folder" ? `${entry.path}/` : entry.path),
+    hasNewCode ? own.flatMap((entry) => fitToNewCode(entry) ?? []) : own,
+    ({ path, kind, shipped, restamped, isRemoved }) =>
+      !(hasNewCode && (shipped ?? restamped ?? isRemoved)) &&
+      !isExcluded?.(kind === "folder" ? `${path}/` : path),
   );
   const entries = new Map(saved.values().map((entry) => [entry.path, entry]));
   for (const scanned of hasNewCode ? scanFolder(folder, isExcluded).values() : []) {

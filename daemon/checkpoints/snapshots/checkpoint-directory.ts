@@ -258,8 +258,9 @@ export class CheckpointDirectory {
     const folder = this.#ownFolder();
     mkdirSync(folder, { recursive: true });
     const isExcluded: Exclusion = (path) => this.#isExcluded(path) && !this.#copy?.wants(path);
-    const isOutdated = (entry: MergedEntry): boolean => this.#copy?.isOutdated(entry) === true;
-    return new DirectoryRestore(source, { folder, node: this.#options.node, isExcluded, isOutdated }, from);
+    const fitToNewCode = (entry: MergedEntry): MergedEntry | null =>
+      this.#copy ? this.#copy.fitToNewCode(entry) : entry;
+    return new DirectoryRestore(source, { folder, node: this.#options.node, isExcluded, fitToNewCode }, from);
   }
 
   #completeRestore(from: Restore | RestoreSource): void {
