@@ -153,7 +153,10 @@ export function stalledAtTimeLimit(
   // Appended results look like a log.
   if ((kept?.resultBytes ?? 0) > (from?.resultBytes ?? 0)) return null;
   const savedIn = steps.findLast(isProgress)?.attempt ?? 0;
-  const stalls = 1 + history.filter((past) => past.number > savedIn && isAtTimeLimit(past.outcome)).length;
+  const causes = history.flatMap((past) =>
+    past.number > savedIn && isAtTimeLimit(past.outcome) ? past.outcome.cause : [],
+  );
+  const stalls = causes.length - causes.findLastIndex((cause) => !("isStalled" in cause));
   const isUnmarked = findNewerWeights(steps)?.attempt === number;
   const cure =
     job.checkpointProblem ??
@@ -162,6 +165,7 @@ export function stalledAtTimeLimit(
   if (own.length > 0 && stalls < STALLS_MAX)
     return {
       ...outcome,
+      cause: { kind: "timeLimit", isStalled: true },
       reason: `${fact}; the job fails if that happens ${STALLS_MAX} times in a row: ${cure}`,
     };
   const reason = `${fact}${stalls > 1 ? ` ${stalls} times in a row` : ""}, so the job is not requeued: ${cure}`;

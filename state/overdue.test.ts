@@ -68,6 +68,11 @@ it("requeues a job for as long as it appends results, although they look like a 
   expect(job).toMatchObject({ attempts: 30, state: { kind: "queued" } });
 });
 
+it("counts only the attempts in a row that have added nothing", () => {
+  const job = runToLimits((nth) => ({ ...MINOR, resultBytes: 1_000 + Math.min(nth, 8) }));
+  expect(job).toMatchObject({ attempts: 9 + STALLS_MAX, state: { kind: "failed" } });
+});
+
 it("requeues a job whose work is passed over, with a warning", () => {
   const job = runToLimits((nth) => (nth % STALLS_MAX === 0 ? {} : PASSED_OVER));
   expect(job).toMatchObject({ attempts: 30, state: { kind: "queued" } });

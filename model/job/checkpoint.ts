@@ -91,7 +91,7 @@ export interface CheckpointRecord {
   readonly grown?: string;
   /** The size of the files that may be a save: without uploaded files and the logs of known tools. */
   readonly savedBytes?: number;
-  /** The size of the files that the job has written, also beside the directory, without any that is named as a log. */
+  /** The size of the files that the job has written, also beside the directory, without logs and settings. */
   readonly resultBytes?: number;
   /** The size of one save, if older saves make the checkpoint much larger. */
   readonly oneSaveBytes?: number;

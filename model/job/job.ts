@@ -263,7 +263,8 @@ export type RetryCause =
   /** An operator wants a node to be free, the job moves up, or its nodes' images differ. This counts against no limit. */
   | { readonly kind: "move" }
   /** It reached its time limit, and has `onTimeLimit: requeue`. */
-  | { readonly kind: "timeLimit" }
+  /** `isStalled`: the attempt has left nothing new to resume from. */
+  | { readonly kind: "timeLimit"; readonly isStalled?: true }
   /** A user has requeued it. This counts against no limit. */
   | { readonly kind: "requeue" }
   /** It hung, and has `onHang: restart`. */

@@ -7,6 +7,9 @@ import { isKnownLog, mayBeSave } from "../../../transfer/save-names.ts";
 
 const PREFIX = /^\.gpumesh-workdir-(\d+)(?:\/|$)/;
 
+/** Many programs write theirs into a new folder at each start. */
+const SETTINGS = /\.(?:ya?ml|toml|ini|cfg)$|(?:^|\/)(?:args|config|hparams|params)\.\w+$/;
+
 export function nameBesideFolder(node: number): string {
   return `.gpumesh-workdir-${node}`;
 }
@@ -22,9 +25,9 @@ export function parseBeside(path: string): { readonly node: number; readonly pat
   return found && { node: Number(found[1]), path: path.slice(found[0].length) };
 }
 
-/** Whether the job has written the file, in its directory or beside it, and it is not named as a log. */
+/** Whether the job has written the file, in its directory or beside it, and it is not named as a log or as settings. */
 export function mayBeResult({ path, shipped }: { readonly path: string; readonly shipped?: true }): boolean {
-  return shipped !== true && mayBeSave(path);
+  return shipped !== true && mayBeSave(path) && !SETTINGS.test(path);
 }
 
 /** Such an entry says nothing about the job's saves. */
