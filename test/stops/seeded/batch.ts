@@ -7,8 +7,8 @@ import { countRanks, PROJECT } from "./script.ts";
 import type { Interruption, Traits } from "./traits.ts";
 import { Trial, type MeshEvent } from "./trial.ts";
 
-/** Two cores run so many ranks at a time. */
-const RANKS_MAX = 72;
+/** With many more at a time, two cores starve the daemons of their heartbeats. */
+const RANKS_MAX = 36;
 
 /** Null if the seed has passed. */
 export type Failure = { readonly kind: string; readonly detail: string } | null;

@@ -18,6 +18,8 @@ export interface Run {
   readonly found: readonly Folder[];
   readonly entries: readonly Entry[];
   readonly hasLostNode: boolean;
+  /** Its save on SIGTERM never ends. */
+  readonly hangs?: boolean;
   /** The time of the newest checkpoint that the mesh had reported on two nodes before the run's end; 0 for none. Unix ms. */
   readonly replicatedAtMs: number;
 }
@@ -50,9 +52,10 @@ interface Instant {
  * 3. If the program marks its saves, the instant is not inside a save.
  * 4. After a stop or a crash, it is the last instant, unless something of a save was written since the last declared one.
  *
- * It excuses three things:
+ * It excuses four things:
  *
  * - A file that the program only appends to may be of a later instant than the rest.
+ * - A program that hangs until it is killed may outlive its server.
  * - Rule 3 holds from the first declared save on. Before it, there is nothing to go back to.
  * - Rule 2 leaves out a save that the next one follows within `TIME_TO_STORE_MS`, unless the mesh has reported it.
  */
@@ -61,7 +64,7 @@ export function findFault(history: History): Fault | undefined {
   let replicatedAtMs = 0;
   for (const [index, run] of history.runs.entries()) {
     const unanswered = run.entries.find(({ kind }) => kind === "no answer");
-    if (unanswered !== undefined && !run.hasLostNode)
+    if (unanswered !== undefined && !run.hasLostNode && run.hangs !== true)
       return {
         kind: "server gone",
         run: index,

@@ -1,4 +1,4 @@
 // Needs: root, python
 import { describeSeeds } from "./seeds-suite.ts";
 
-describeSeeds("1-300");
+describeSeeds("1-150");

@@ -31,7 +31,8 @@ export class Trial {
   readonly traits: Traits;
   readonly #mesh: TestMesh;
   readonly #control: string;
-  readonly #runs: (Pick<Run, "hasLostNode" | "replicatedAtMs"> & { readonly attempt: number })[] = [];
+  readonly #runs: (Pick<Run, "hasLostNode" | "hangs" | "replicatedAtMs"> & { readonly attempt: number })[] =
+    [];
   #id = 0;
   #attempt = 0;
   #replicatedAtMs = 0;
@@ -48,7 +49,8 @@ export class Trial {
     for (const interruption of this.traits.interruptions) {
       const script = await this.#startRun();
       const hasLostNode = await this.#interrupt(interruption, script, event);
-      this.#runs.push({ attempt: this.#attempt, hasLostNode, replicatedAtMs: this.#replicatedAtMs });
+      const hangs = this.traits.onSigterm !== "dies" && interruption.lastSave === "hangs";
+      this.#runs.push({ attempt: this.#attempt, hasLostNode, hangs, replicatedAtMs: this.#replicatedAtMs });
     }
     await this.#startRun();
     this.#runs.push({ attempt: this.#attempt, hasLostNode: false, replicatedAtMs: 0 });

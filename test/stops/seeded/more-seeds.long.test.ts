@@ -1,0 +1,4 @@
+// Needs: root, python
+import { describeSeeds } from "./seeds-suite.ts";
+
+describeSeeds("151-300");
