@@ -25,7 +25,9 @@ read_sockets() {
   inode='\(  *[^ ][^ ]*\)\{5\}  *\([0-9][0-9]*\) .*'
   sockets=$(
     # Not every sed has back-references in extended expressions.
-    sed -n -e "s/^ *[0-9]*: [^ ]*:\([^ ]*\) [^ ]* 0A$inode/\1 tcp socket:[\3] ./p" \
+    # A call to any 127.x.x.x, such as Debian's address for the host's name, comes from 127.0.0.1.
+    sed -n -e 's/[0-9A-F]\{6\}7F:/0100007F:/g' \
+      -e "s/^ *[0-9]*: [^ ]*:\([^ ]*\) [^ ]* 0A$inode/\1 tcp socket:[\3] ./p" \
       -e "/ 01 /s/$ends 01$inode/\3 calls socket:[\5] ./p" \
       -e "/ 06 /s/$ends 06 .*/\2 closed\\
 \3 closed/p" "/proc/$1/net/tcp" "/proc/$1/net/tcp6" 2>/dev/null

@@ -121,23 +121,20 @@ sort_group() {
 }
 
 # Finds who may serve a saver, and who does not:
-#   ports       savers that listen; none below another saver or a launcher
-#   servers     these, and all below them
-#   callers     the savers that a server may wait for, which are not those that read its output
+#   servers     savers that are known to serve, and all below them
+#   callers     the savers that the servers wait for
 #   workers     savers that another saver has started as multiprocessing does; no ranks, which have a port while their parent has none
 #   bystanders  the others that no saver is known to need
 find_servers_and_bystanders() {
-  ports='' servers='' used='' callers='' workers='' bystanders='' listeners='' tcp_listeners=''
+  servers='' callers='' workers='' bystanders='' reachable='' tcp_listeners=''
   [ -n "$savers$helpers" ] || return 0
   read_open_files $(except "$helpers" $members)
   read_sockets $savers $helpers
+  reachable=$(list_listeners 'tcp|unix')
+  # An abstract socket says nothing of a role: libcuda listens on one in each process.
+  sockets=$(printf '%s\n' "$sockets" | grep -av '^@')
   tcp_listeners=$(list_listeners tcp)
   listeners=$tcp_listeners$(list_listeners unix)
-  for pid in $savers; do
-    ! has "$listeners" "$pid" || is_below "$savers $launchers $services" "$pid" || ports="$ports $pid"
-  done
-  servers=$(list_families $ports)
-  callers=$(except "$(except "$servers" $(follow_pipes -w r- $servers)) $blocked" $savers)
 
   needed=$savers
   for pid in $savers; do
@@ -157,40 +154,49 @@ find_servers_and_bystanders() {
     has "$readable" "$pid" && read_process "$pid" && [ "$((ignored & TERM_BIT))" = 0 ] && [ "$name" != sleep ] || continue
     is_below "$needed $helpers $services" "$pid" || bystanders="$bystanders $pid"
   done
+  find_servers
 }
 
-# Continues the bystanders that a running process is connected to, and adds the servers that show a caller to `used`.
+# A server is a saver that another program has called. One below a saver or a launcher is none.
+find_servers() {
+  callers=$(except "$blocked" $savers)
+  for listener in $(among "$listeners" $savers); do
+    ! is_below "$savers $launchers $services" "$listener" || continue
+    family=$(list_families "$listener")
+    fellows=$(list_families $(list_same_program "$listener" $(except "$family" $savers)))
+    # These kinds do not name the caller, which may be a fellow rank.
+    [ -z "$fellows" ] && kinds='called|closed' || kinds=none
+    has "$(list_called "$kinds" $(except "$family $fellows $bystanders" $savers $others))" "$listener" || continue
+    servers="$servers $family"
+    callers=$(except "$fellows $(follow_pipes -w r- $family)" $callers)
+  done
+}
+
+# list_same_program PID OTHER...: prints the others that run the same program, as ranks do.
+list_same_program() {
+  own_program=$(identify_program "$1")
+  shift
+  for pid; do [ "$(identify_program "$pid")" != "$own_program" ] || printf '%s ' "$pid"; done
+}
+
+# The first two words that are no options, such as an interpreter and its script. Digits may be a rank's number.
+identify_program() {
+  tr -d 0-9 <"/proc/$1/cmdline" | grep -azm 2 '^[^-]' | cksum
+}
+
+# Continues the bystanders that a running process is connected to.
 follow_calls() {
   calls_read=$now
-  unused=$(except "$used $asked" $ports)
-  [ -n "$savers" ] && [ -n "$unused$(among "$listeners" $bystanders)" ] || return 0
+  [ -n "$savers" ] && [ -n "$(among "$reachable" $bystanders)" ] || return 0
   for saver in $savers; do ! read_process "$saver" || break; done
   read_sockets "$saver"
   read_open_files $(except "$helpers" $members)
   woken=$(among "$(list_called called $(except "$bystanders $suspended" $members))" $bystanders)
-  if [ -n "$woken" ]; then
-    woken=$(among "$bystanders" $(follow_pipes -w r- $(list_families $woken)))
-    bystanders=$(except "$woken" $bystanders)
-    echo $suspended $bystanders >"$dir/suspended"
-    kill -s CONT $woken
-  fi
-  for port in $unused; do
-    family=$(list_families $(list_ranks_beside "$port"))
-    [ -z "$(among "$family" $(list_called 'called|closed' $(except "$family $bystanders" $callers $others)))" ] || used="$used $family"
-  done
-}
-
-# Prints saver $1, and if multiprocessing has started it, the other ports of its parent. Their calls make none a server.
-list_ranks_beside() {
-  if read_process "$1" && is_forked_or_spawned "$1"; then
-    ranks_parent=$parent
-    for pid in $ports; do
-      recall "$pid"
-      [ "$parent" != "$ranks_parent" ] || printf '%s ' "$pid"
-    done
-  else
-    echo "$1"
-  fi
+  [ -n "$woken" ] || return 0
+  woken=$(among "$bystanders" $(follow_pipes -w r- $(list_families $woken)))
+  bystanders=$(except "$woken" $bystanders)
+  echo $suspended $bystanders >"$dir/suspended"
+  kill -s CONT $woken
 }
 
 # Prints the processes, and the members below them.
@@ -208,15 +214,14 @@ among() {
   for word; do ! has "$list" "$word" || printf '%s ' "$word"; done
 }
 
-# Asks each saver that no other saver needs any more. A worker or an unused server may be what really saves, and a used
-# server may be a rank beside others that have a port. So these wait only for half of the grace period.
+# Asks each saver that no other saver needs any more. A worker may be what really saves, and a caller with a port may
+# train together with its server. So these waits last only for half of the grace period.
 ask_savers() {
-  [ "$now" -lt "$half_time" ] || workers='' servers='' callers=$(except "$tcp_listeners" $callers)
+  [ "$now" -lt "$half_time" ] || workers='' callers=$(except "$tcp_listeners" $callers)
   for saver in $(except "$asked" $savers); do
     recall "$saver"
     if has "$workers" "$saver" && is_any_running "$parent"; then continue; fi
-    if has "$used" "$saver" && is_any_running $(except "$used" $callers); then continue; fi
-    if has "$servers" "$saver" && is_any_running $(except "$servers" $callers); then continue; fi
+    if has "$servers" "$saver" && is_any_running $callers; then continue; fi
     ask "$saver"
   done
 }

@@ -61,23 +61,27 @@ exec(open("save.py").read())
 const SERVER = `
 import os, signal, socket, sys, time
 signal.signal(signal.SIGQUIT, signal.SIG_DFL)
-port = socket.create_server("socket", family=socket.AF_UNIX) if "unix" in sys.argv else socket.create_server(("127.0.0.1", 0))
+port = socket.create_server("socket", family=socket.AF_UNIX) if "unix" in sys.argv else socket.create_server(("127.0.1.1" if "host" in sys.argv else "127.0.0.1", 0))
 if "catches" in sys.argv: signal.signal(signal.SIGTERM, lambda *_: (port.close(), time.sleep(1), os._exit(0)))
 os.symlink(str(port.getsockname()[1]), "port")
+if "stays" in sys.argv: kept = port.accept()
 while True: port.accept()[0].sendall(b"42")
 `;
 
-/** It goes on after a failed request. With `catches`, it makes 15 more requests after TERM, or `slowly` 90. */
+/** It goes on after a failed request. With `catches`, it makes 15 more requests after TERM, or `slowly` 90. With `stays`, it keeps a connection. */
 const CLIENT = `
 import os, signal, socket, sys, time
 left = [1e9]
 if "catches" in sys.argv: signal.signal(signal.SIGTERM, lambda *_: left.insert(0, 90 if "slowly" in sys.argv else 15))
 if "listens" in sys.argv: port = socket.create_server(("127.0.0.1", 0))
 while not os.path.islink("port"): time.sleep(0.05)
+def connect():
+    line = socket.socket(socket.AF_UNIX if "unix" in sys.argv else socket.AF_INET)
+    line.connect("socket" if "unix" in sys.argv else ("127.0.1.1" if "host" in sys.argv else "127.0.0.1", int(os.readlink("port"))))
+    return line
 def ask():
-    with socket.socket(socket.AF_UNIX if "unix" in sys.argv else socket.AF_INET) as line:
-        line.connect("socket" if "unix" in sys.argv else ("127.0.0.1", int(os.readlink("port"))))
-        line.recv(2)
+    with connect() as line: line.recv(2)
+if "stays" in sys.argv: kept = connect()
 ask()
 print("ready", flush=True)
 while left[0] > 0:
@@ -129,10 +133,21 @@ child = subprocess.Popen(sys.argv[1:])
 sys.exit(child.wait())
 `;
 
-/** Two of these meet before they save, as ranks do. Each needs a TERM of its own. */
+/** Two of these meet before they save, as ranks do. Each needs a TERM of its own. With `store`, the second calls the first. */
 const RANK = `
 import os, signal, socket, sys, time
 port = socket.create_server(("127.0.0.1", 0))
+if "cuda" in sys.argv:
+    driver = socket.create_server(f"\\0uvmfd-{port.getsockname()[1]}", family=socket.AF_UNIX)
+    inner = socket.socket(socket.AF_UNIX)
+    inner.connect(driver.getsockname())
+if "store" in sys.argv and sys.argv[1] == "0":
+    os.symlink(str(port.getsockname()[1]), "store")
+    port.accept()[0].close()
+    line = port.accept()
+elif "store" in sys.argv:
+    while not os.path.islink("store"): time.sleep(0.05)
+    for _ in range(2): line = socket.create_connection(("127.0.0.1", int(os.readlink("store"))))
 def meet(place):
     os.mkdir(place + sys.argv[1])
     while not (os.path.exists(place + "0") and os.path.exists(place + "1")): time.sleep(0.05)
@@ -144,9 +159,10 @@ time.sleep(1000)
 
 /** At TERM, it goes on until the first of the ranks has saved. */
 const SIDECAR = `
-import os, signal, time
+import os, signal, sys, time
 signal.signal(signal.SIGTERM, lambda *_: None)
-os.mkdir("start1"), os.mkdir("stop1")
+if "ranks" in sys.argv: os.mkdir("up")
+else: os.mkdir("start1"), os.mkdir("stop1")
 while not os.path.exists("stop0"): time.sleep(0.05)
 `;
 
@@ -291,7 +307,9 @@ export function testStopping(open: () => ProcessHarness): void {
       "SERVE unix & ASK unix catches listens",
       "SERVE catches & ASK catches",
       "SERVE catches & ASK catches listens",
-      "SERVE unix catches & ASK unix catches",
+      "SERVE unix catches stays & ASK unix catches stays",
+      "SERVE host & ASK host catches listens",
+      "SERVE host catches & ASK host catches",
       "SERVE catches & ASK catches & wait",
       "SERVE catches & python3 launch.py ASK catches listens & wait",
       "python3 engine.py fork python3 1",
@@ -310,10 +328,16 @@ export function testStopping(open: () => ProcessHarness): void {
       expect(saves(command)).toBe(1);
     });
 
-    it("signals ranks at once that a script has started", async () => {
-      const command = await start("python3 rank.py 0 & python3 rank.py 1");
+    it.each([
+      ["RANK 0 & RANK 1", 2],
+      ["RANK 0 store & RANK 1 store & wait", 2],
+      ["python3 sidecar.py ranks & until [ -e up ]; do sleep 0.1; done; RANK 0 store & RANK 1 store", 2],
+      ["RANK 0 & python3 sidecar.py & wait", 1],
+      ["python3 sidecar.py & RANK 0 cuda", 1],
+    ])("signals a saver at once that listens, but serves no other program: %s", async (line, count) => {
+      const command = await start(line.replaceAll("RANK", "python3 rank.py"));
       await harness.executor.endPart(part, 600_000);
-      expect(saves(command)).toBe(2);
+      expect(saves(command)).toBe(count);
     });
 
     it("keeps the engine of vLLM beyond half of the grace period, and does not count its code", async () => {
@@ -332,13 +356,10 @@ export function testStopping(open: () => ProcessHarness): void {
       },
     );
 
-    it.each([
-      ["python3 deaf.py", 1],
-      ["python3 rank.py 0 & python3 sidecar.py & wait", 1],
-    ])("leaves half of the grace period to a saver that only seems to serve: %s", async (line, count) => {
-      const command = await start(line);
+    it("leaves half of the grace period to a worker that is what really saves", async () => {
+      const command = await start("python3 deaf.py");
       await harness.executor.endPart(part, 12_000);
-      expect(saves(command)).toBe(count);
+      expect(saves(command)).toBe(1);
     });
 
     it.each(["SAVE | cat | cat", "mkfifo pipe; cat pipe & SAVE >pipe", "yes | cat | SAVE reads"])(
