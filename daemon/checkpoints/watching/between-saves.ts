@@ -14,11 +14,11 @@ export class BetweenSaves {
 
   noteWrite(entry: Write["entry"], at: number): void {
     const series = toSeries(entry.path);
-    const { firstAt = at, count = 0, entry: largest = entry } = this.#writes.get(series) ?? {};
+    const { firstAt = at, lastAt = at, count = 0, entry: largest = entry } = this.#writes.get(series) ?? {};
     this.#writes.set(series, {
       entry: largest.size > entry.size ? largest : entry,
-      firstAt,
-      lastAt: at,
+      firstAt: Math.min(firstAt, at),
+      lastAt: Math.max(lastAt, at),
       count: count + 1,
     });
   }

@@ -210,7 +210,8 @@ export class NamedMarks {
     const isSame =
       old?.kind === kind && (kind === "folder" || (old.size === size && old.mtimeMs === mtimeMs));
     if (isSame || isByproduct(path, this.#pattern)) return;
-    if (!this.#isNamed(entry) || isWeights(entry)) this.#between.noteWrite(entry, this.#listedAt);
+    if (!this.#isNamed(entry) || isWeights(entry))
+      this.#between.noteWrite(entry, this.#listedAt - findAgeMs(entry));
     this.#countEdit(entry, size - (old?.size ?? -1), TABLE.test(path) || isLog?.(path) === true);
     if (this.isBusy(path) && !this.#isNamed(entry)) return this.#ignore(path);
     this.#activity = { at: this.#listedAt, path };
@@ -363,6 +364,11 @@ interface Write extends Listed {
   /** An earlier listing has found it unfinished. */
   readonly wasOpen: boolean;
   readonly isCutOff: boolean;
+}
+
+/** How long before its listing the entry was written. Listings of shared storage have no time of birth, and another clock. */
+function findAgeMs(entry: Listed & Partial<Pick<Scanned, "birthtimeMs">>): number {
+  return entry.birthtimeMs === undefined ? 0 : Math.max(0, Date.now() - entry.ctimeMs);
 }
 
 /** A new folder is as old as its oldest entry. Its own ctime is that of the newest. */
