@@ -35,3 +35,23 @@ it.each([
     expect(taken).toEqual(expected);
   },
 );
+
+it("the last snapshot waits beyond the grace period for a node that was told to stop late", async () => {
+  const lateNode = [saving, saving, saving];
+  const taken: unknown[] = [];
+  await coordinateSnapshots(
+    {
+      automatic: true,
+      observe: async () => [saved, lateNode.shift() ?? saved],
+      snapshot: async (_, { at }) => taken.push(at[0]) > 0,
+      reportProblem: async () => undefined,
+      reportMarksOnNotice: async () => undefined,
+      silence: { answered() {} } as GangSilence,
+      endsAt: () => 0,
+      lateStopMs: () => Infinity,
+      everyMs: 0,
+    },
+    new AbortController().signal,
+  );
+  expect(taken.at(-1)).toBe("exit");
+});

@@ -35,6 +35,8 @@ export interface CoordinatorOptions {
   readonly silence: GangSilence;
   /** Until when (`performance.now`) the ranks of other nodes may still save; null while those of this node run. */
   readonly endsAt: () => number | null;
+  /** For so much longer, nodes that answer are waited for: their order to stop may have come late. */
+  readonly lateStopMs?: () => number;
   readonly everyMs: number;
   /** The time since the ranks were last paused. A pause does not make a save overdue. */
   readonly runningMs?: () => number;
@@ -116,7 +118,7 @@ export async function coordinateSnapshots(options: CoordinatorOptions, signal: A
 
   while (!signal.aborted) {
     const endsAt = options.endsAt();
-    const isLast = performance.now() >= (endsAt ?? Infinity);
+    const isLast = performance.now() >= (endsAt ?? Infinity) + (options.lateStopMs?.() ?? 0);
     try {
       if (endsAt !== null || performance.now() >= retryAt) if (!(await look()) || isLast) return;
     } catch (error) {

@@ -148,6 +148,7 @@ export class GangSnapshots {
         reportMarksOnNotice: () => this.#reportMarksOnNotice(),
         silence: new GangSilence(this.#mesh, entry),
         endsAt: () => this.#own.endsAt,
+        lateStopMs: () => this.#own.lateStopMs,
         runningMs: this.#own.runningMs,
         everyMs: lookEveryMs(this.#nodes.length),
       },

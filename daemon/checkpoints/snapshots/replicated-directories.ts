@@ -128,7 +128,8 @@ export class ReplicatedDirectories {
       if (status === null) {
         if (!(await silence.mayAnswerAgain(endsAt))) return;
       } else {
-        if (!status.isActive || (!status.isCopying && performance.now() > endsAt)) return;
+        if (!status.isActive || (!status.isCopying && performance.now() > endsAt + directory.lateStopMs))
+          return;
         if (status.isStored) onStored();
         silence.answered();
       }

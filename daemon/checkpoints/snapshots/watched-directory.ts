@@ -45,6 +45,8 @@ import { findMarking } from "../../../model/job/declared-saves.ts";
 
 /** The order to stop reaches the nodes of a gang within this time of each other. */
 const STOP_SPREAD_MS = 5_000;
+/** Or so much later, if the leader is busy or changes. */
+const LATE_STOP_MS_MAX = 60_000;
 const PROGRESS_IDLE_MS_MAX = 10_000;
 
 export type PinAction = PinRequest["ranks"] | "freeze" | "unpin";
@@ -119,6 +121,13 @@ export class WatchedDirectory {
   /** As in `CoordinatorOptions`. */
   get endsAt(): number | null {
     return this.#endsAt;
+  }
+
+  /** As in `CoordinatorOptions`. */
+  get lateStopMs(): number {
+    const exits = this.#ended?.exits ?? [];
+    const isGangStopped = exits.some(({ code, endedBy }) => code !== 0 || endedBy !== "itself");
+    return isGangStopped && !exits.some(isShimLost) ? LATE_STOP_MS_MAX : 0;
   }
 
   /** When (Unix ms) the grace period began; null until the ranks have ended. */
