@@ -12,14 +12,14 @@ export class BetweenSaves {
     return this.#series.size > 0 && this.#series.has(toSeries(path));
   }
 
-  noteWrite(entry: Write["entry"], at: number): void {
-    const series = toSeries(entry.path);
-    const { firstAt = at, lastAt = at, count = 0, entry: largest = entry } = this.#writes.get(series) ?? {};
+  noteWrite(write: Write): void {
+    const series = toSeries(write.entry.path);
+    const known = this.#writes.get(series) ?? { ...write, count: 0 };
     this.#writes.set(series, {
-      entry: largest.size > entry.size ? largest : entry,
-      firstAt: Math.min(firstAt, at),
-      lastAt: Math.max(lastAt, at),
-      count: count + 1,
+      entry: known.entry.size > write.entry.size ? known.entry : write.entry,
+      firstAt: Math.min(known.firstAt, write.firstAt),
+      lastAt: Math.max(known.lastAt, write.lastAt),
+      count: known.count + 1,
     });
   }
 

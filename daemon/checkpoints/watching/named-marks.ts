@@ -8,7 +8,7 @@ import { suggestMark } from "../../../transfer/suggest-mark.ts";
 import type { Scanned } from "../../artifacts/trees/scan-folder.ts";
 import { BetweenSaves } from "./between-saves.ts";
 import { STATUS_REWRITES } from "./save-detector.ts";
-import { isWeights } from "./names-of-saves.ts";
+import { isWeights, type Write as Dated } from "./names-of-saves.ts";
 import { SaveOrder } from "./save-order.ts";
 import { BUSY_MS, QUIET_MS, QUIET_MS_MAX, quietMsAfter, SHORT_QUIET_MS } from "./quiet-times.ts";
 import { findOpenForWriting } from "./writers.ts";
@@ -211,7 +211,7 @@ export class NamedMarks {
       old?.kind === kind && (kind === "folder" || (old.size === size && old.mtimeMs === mtimeMs));
     if (isSame || isByproduct(path, this.#pattern)) return;
     if (!this.#isNamed(entry) || isWeights(entry))
-      this.#between.noteWrite(entry, this.#listedAt - findAgeMs(entry));
+      this.#between.noteWrite(dateWrite(entry, old === undefined, this.#listedAt));
     this.#countEdit(entry, size - (old?.size ?? -1), TABLE.test(path) || isLog?.(path) === true);
     if (this.isBusy(path) && !this.#isNamed(entry)) return this.#ignore(path);
     this.#activity = { at: this.#listedAt, path };
@@ -366,9 +366,16 @@ interface Write extends Listed {
   readonly isCutOff: boolean;
 }
 
-/** How long before its listing the entry was written. Listings of shared storage have no time of birth, and another clock. */
-function findAgeMs(entry: Listed & Partial<Pick<Scanned, "birthtimeMs">>): number {
-  return entry.birthtimeMs === undefined ? 0 : Math.max(0, Date.now() - entry.ctimeMs);
+/** By the clock of the listings, which may come late. Those of shared storage have no time of birth, and another clock. */
+function dateWrite(
+  entry: Listed & Partial<Pick<Scanned, "birthtimeMs">>,
+  isNew: boolean,
+  listedAt: number,
+): Dated {
+  const { birthtimeMs, ctimeMs } = entry;
+  if (birthtimeMs === undefined) return { entry, firstAt: listedAt, lastAt: listedAt };
+  const convert = (stamp: number): number => listedAt - Math.max(0, Date.now() - stamp);
+  return { entry, firstAt: convert((isNew && birthtimeMs) || ctimeMs), lastAt: convert(ctimeMs) };
 }
 
 /** A new folder is as old as its oldest entry. Its own ctime is that of the newest. */
