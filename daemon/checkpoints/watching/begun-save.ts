@@ -1,18 +1,29 @@
 import { extname } from "node:path";
 import { z } from "zod";
-import { saveName, type SaveName } from "../../../model/job/checkpoint.ts";
+import { SAVE_NAMES_MAX, saveName, type SaveName } from "../../../model/job/checkpoint.ts";
 import { mayBeSave, RESULT, WEIGHTS } from "../../../transfer/save-names.ts";
 import type { Listing, Scanned } from "../../artifacts/trees/scan-folder.ts";
 import type { ListingChanges } from "./listing-changes.ts";
 import { isShort } from "./named-marks.ts";
-import { countByName, findSave, isWeights, listMainNames, toSaveName, type Write } from "./names-of-saves.ts";
+import {
+  countByName,
+  findSave,
+  isWeights,
+  listMainNames,
+  mayComeAgain,
+  toSaveName,
+  type Write,
+} from "./names-of-saves.ts";
 import { TICK_MS } from "./save-on-notice.ts";
 import { isBeforeMark } from "./since-touch.ts";
+
+/** They leave room in a checkpoint's record for those of the last save. */
+const EARLIER_NAMES_MAX = SAVE_NAMES_MAX / 2;
 
 const lastSave = z.object({
   /** The time stamp up to which all is part of the last declared save, or of the directory with which the attempt began. */
   declaredAt: z.number(),
-  /** Those of all saves so far, with the counts of the last one; null if they are not known. */
+  /** Those of the last save, and the main ones of earlier saves. A count of 0 means that the next save may lack it. Null if they are not known. */
   names: z.array(saveName).readonly().nullable(),
   /** Of each name, the entry that the last save has written last. */
   lastPaths: z.array(z.string()).readonly(),
@@ -94,7 +105,7 @@ export class BegunSave {
     const late = countByName(entries.filter(isLate));
     const isThere = ([name, count, bytes]: SaveName): boolean => {
       const [, lateCount = 0, lateBytes = 0] = late.get(name) ?? [];
-      return lateCount >= count && !isShort(lateBytes, bytes);
+      return count === 0 || (lateCount >= count && !isShort(lateBytes, bytes));
     };
     return this.#last.names?.every(isThere) === true;
   }
@@ -158,7 +169,10 @@ export class BegunSave {
     const isKnown = ({ entry }: Write): boolean => this.#names.has(toSaveName(entry.path));
     const trustsNames = this.#hasGap && writes.some((write) => isWeights(write.entry) && isKnown(write));
     const certain = trustsNames ? writes.filter(isKnown) : writes;
-    const { save, others } = findSave([...certain, ...this.#gone.values()], this.#last.declaredAt);
+    const { save, others, certainFrom } = findSave(
+      [...certain, ...this.#gone.values()],
+      this.#last.declaredAt,
+    );
     const entries = save.flatMap(
       ({ entry }) => (this.#listing.get(entry.path) === entry && this.#listing.get(entry.path)) || [],
     );
@@ -169,9 +183,16 @@ export class BegunSave {
     const stillThere = this.#last.lastPaths.filter((path) => this.#listing.has(path));
     if (entries.length === 0) return this.#keep({ ...this.#last, declaredAt, lastPaths: stillThere });
 
-    const names = new Map(this.#last.names?.map(([name]): [string, SaveName] => [name, [name, 0, 0]]));
+    const earlier = this.#last.names?.filter(mayComeAgain).slice(-EARLIER_NAMES_MAX) ?? [];
+    const names = new Map(earlier.map(([name, , bytes]): [string, SaveName] => [name, [name, 0, bytes]]));
     for (const { entry } of others) names.delete(toSaveName(entry.path));
-    for (const [name, counted] of countByName(entries)) names.set(name, counted);
+    const doubtful = new Set(
+      save.flatMap(({ entry, firstAt }) => (firstAt < certainFrom ? toSaveName(entry.path) : [])),
+    );
+    for (const [name, [, count, bytes]] of countByName(entries)) {
+      names.delete(name);
+      names.set(name, [name, doubtful.has(name) ? 0 : count, bytes]);
+    }
     this.#keep({ declaredAt, names: [...names.values()], lastPaths: listLastPaths(entries) });
   }
 

@@ -211,7 +211,9 @@ export class NamedMarks {
       old?.kind === kind && (kind === "folder" || (old.size === size && old.mtimeMs === mtimeMs));
     if (isSame || isByproduct(path, this.#pattern)) return;
     if (!this.#isNamed(entry) || isWeights(entry))
-      this.#between.noteWrite(dateWrite(entry, old === undefined, this.#listedAt));
+      this.#between.noteWrite(
+        dateWrite(entry, this.#listedAt, old === undefined ? this.#matchSeenAt : Infinity),
+      );
     this.#countEdit(entry, size - (old?.size ?? -1), TABLE.test(path) || isLog?.(path) === true);
     if (this.isBusy(path) && !this.#isNamed(entry)) return this.#ignore(path);
     this.#activity = { at: this.#listedAt, path };
@@ -366,16 +368,20 @@ interface Write extends Listed {
   readonly isCutOff: boolean;
 }
 
-/** By the clock of the listings, which may come late. Those of shared storage have no time of birth, and another clock. */
+/**
+ * By the clock of the listings, which may come late. Those of shared storage have no time of birth, and another clock.
+ *
+ * @param bornAfter an earlier birth is that of a file which was only renamed or rewritten
+ */
 function dateWrite(
   entry: Listed & Partial<Pick<Scanned, "birthtimeMs">>,
-  isNew: boolean,
   listedAt: number,
+  bornAfter: number,
 ): Dated {
-  const { birthtimeMs, ctimeMs } = entry;
-  if (birthtimeMs === undefined) return { entry, firstAt: listedAt, lastAt: listedAt };
+  if (entry.birthtimeMs === undefined) return { entry, firstAt: listedAt, lastAt: listedAt };
   const convert = (stamp: number): number => listedAt - Math.max(0, Date.now() - stamp);
-  return { entry, firstAt: convert((isNew && birthtimeMs) || ctimeMs), lastAt: convert(ctimeMs) };
+  const [bornAt, lastAt] = [convert(entry.birthtimeMs), convert(entry.ctimeMs)];
+  return { entry, firstAt: bornAt > bornAfter ? bornAt : lastAt, lastAt };
 }
 
 /** A new folder is as old as its oldest entry. Its own ctime is that of the newest. */

@@ -29,13 +29,14 @@ export function isWeights(entry: Write["entry"]): boolean {
 /**
  * Splits what was written between two marks. The save is the weights, and all that was first written from shortly before them. An
  * earlier file belongs to it only if it was written once, and not just after the mark before. Without weights, it is everything.
+ * Of the save, only what was first written from `certainFrom` on is sure to come again.
  *
  * @param since the time of the mark before, or of the start
  */
 export function findSave<W extends Write>(
   writes: readonly W[],
   since: number,
-): { readonly save: readonly W[]; readonly others: readonly W[] } {
+): { readonly save: readonly W[]; readonly others: readonly W[]; readonly certainFrom: number } {
   const isResult = ({ entry }: Write): boolean => RESULT.test(entry.path);
   const hasOtherWeights = writes.some((write) => isWeights(write.entry) && !isResult(write));
   const candidates = writes.filter(
@@ -47,7 +48,7 @@ export function findSave<W extends Write>(
   const isEarly = (at: number, begunAt: number): boolean => at - since <= EARLY_SHARE * (begunAt - since);
   // Small ones that follow the mark before are something else, such as a loss curve.
   const weights = allWeights.filter((write) => large.has(write) || !isEarly(write.firstAt, largeAt));
-  if (weights.length === 0) return { save: candidates, others: [] };
+  if (weights.length === 0) return { save: candidates, others: [], certainFrom: since };
   // A program may create `step-7` long before it has gathered the weights.
   const folders = new Set(weights.map(({ entry }) => dirname(entry.path)).filter((path) => /\d$/.test(path)));
   const begunAt = findFirst([...weights, ...candidates.filter(({ entry }) => folders.has(entry.path))]);
@@ -58,7 +59,7 @@ export function findSave<W extends Write>(
   };
   const byName = [...Map.groupBy(candidates, ({ entry }) => toSaveName(entry.path)).values()];
   const { true: save = [], false: others = [] } = Object.groupBy(byName, (alike) => `${isOfSave(alike)}`);
-  return { save: save.flat(), others: others.flat() };
+  return { save: save.flat(), others: others.flat(), certainFrom: begunAt - QUIET_MS };
 }
 
 function findFirst(writes: readonly Write[]): number {
@@ -67,7 +68,12 @@ function findFirst(writes: readonly Write[]): number {
 
 function keepLarge<T>(all: readonly T[], sizeOf: (one: T) => number): readonly T[] {
   const bytesMin = SHARE_OF_LARGEST_MIN * all.reduce((most, one) => Math.max(most, sizeOf(one)), 0);
-  return all.filter((one) => sizeOf(one) >= Math.min(bytesMin, NO_SAVE_BYTES_MAX));
+  return all.filter((one) => sizeOf(one) >= bytesMin);
+}
+
+/** Whether the name is worth knowing after saves that lack it: that of weights, or of a numbered folder. */
+export function mayComeAgain([name, , bytes]: SaveName): boolean {
+  return WEIGHTS.test(name) || name.endsWith("*") || bytes >= NO_SAVE_BYTES_MAX;
 }
 
 export function countByName(entries: readonly Scanned[]): ReadonlyMap<string, SaveName> {

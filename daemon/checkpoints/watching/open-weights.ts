@@ -1,5 +1,5 @@
 import { basename } from "node:path";
-import { mayBeSave, WEIGHTS } from "../../../transfer/save-names.ts";
+import { BYPRODUCT, mayBeSave, TABLE, WEIGHTS } from "../../../transfer/save-names.ts";
 import type { ListingChanges } from "./listing-changes.ts";
 import { isWeights } from "./names-of-saves.ts";
 import { findOpenForWriting } from "./writers.ts";
@@ -24,7 +24,7 @@ export class OpenWeights {
     // A job that goes on to other files has not been cut off.
     const hasGoneOn =
       pids.length > 0 &&
-      changed.some(({ kind, path }) => kind === "file" && !this.#writers.has(path) && mayBeSave(path));
+      changed.some(({ kind, path }) => kind === "file" && !this.#writers.has(path) && isWork(path));
     for (const path of paths) {
       const writers = pids.filter((pid) => {
         const access = open.get(pid)?.get(basename(path));
@@ -42,4 +42,9 @@ export class OpenWeights {
     this.#isHeld = isHeld;
     this.#writers.clear();
   }
+}
+
+/** A monitor or a script writes other files also after the program's death. */
+function isWork(path: string): boolean {
+  return mayBeSave(path) && !BYPRODUCT.test(path) && !TABLE.test(path);
 }

@@ -48,14 +48,16 @@ it("knows the names of the restored save, and else takes any write for a save", 
   }
 });
 
-it("keeps a name that only an earlier save has written", () => {
+it("keeps the names of earlier weights, and forgets other names", () => {
   using gang = afterFirstSave();
-  for (const name of ["model-2.pt", "model-3.pt"]) {
+  for (const name of ["epoch-2.pt", "epoch-3.pt"]) {
     gang.write(0, name, "weights");
     gang.mark(0);
     gang.pass(0);
   }
   gang.write(0, "step.json", "2");
+  expect(isBegun(gang)).toBe(false);
+  gang.write(0, "model-4.pt", "");
   expect(isBegun(gang)).toBe(true);
 });
 
