@@ -8,7 +8,8 @@ import { isKnownLog, mayBeSave } from "../../../transfer/save-names.ts";
 const PREFIX = /^\.gpumesh-workdir-(\d+)(?:\/|$)/;
 
 /** Many programs write theirs into a new folder at each start. */
-const SETTINGS = /\.(?:ya?ml|toml|ini|cfg)$|(?:^|\/)(?:args|config|hparams|params)\.\w+$/;
+const SETTINGS =
+  /(?:args|config|params|opts?|options|settings|cmd|command)\.(?:json|ya?ml|toml|ini|cfg|txt)$/;
 
 export function nameBesideFolder(node: number): string {
   return `.gpumesh-workdir-${node}`;
