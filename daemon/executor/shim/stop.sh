@@ -179,9 +179,9 @@ list_same_program() {
   for pid; do [ "$(identify_program "$pid")" != "$own_program" ] || printf '%s ' "$pid"; done
 }
 
-# The first two words that are no options, such as an interpreter and its script. Digits may be a rank's number.
+# Its command line without digits, which may be a rank's number.
 identify_program() {
-  tr -d 0-9 <"/proc/$1/cmdline" | grep -azm 2 '^[^-]' | cksum
+  tr -d 0-9 <"/proc/$1/cmdline" | tr '\0' ' '
 }
 
 # Continues the bystanders that a running process is connected to.
