@@ -144,7 +144,11 @@ export class BegunSave {
       const at = entry && Math.max(findLastWrite(entry), this.#written.get(path) ?? 0);
       return entry && at && !isBeforeMark(entry, at, markedAt) ? { path, at } : [];
     });
+    const tied = [...this.#written].filter(([, firstAt]) => firstAt === markedAt);
     this.#learn(markedAt, markedAt, isHeld);
+    // The first step after the mark may have its very time stamp, and shows that such files belong to no save.
+    for (const [path] of this.#names.size > 0 ? tied : [])
+      if (!this.#names.has(toSaveName(path))) this.#noteWrite(path, markedAt);
     for (const { path, at } of later) this.#noteWrite(path, at);
   }
 
