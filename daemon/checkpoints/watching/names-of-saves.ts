@@ -16,7 +16,7 @@ export interface Write {
   readonly lastAt: number;
 }
 
-/** What a path has in common with its like in other saves: all but numbers, hashes, and what makes it a draft. */
+/** The path without its numbers, its hashes, and the prefix or ending of a draft. */
 export function toSaveName(path: string): string {
   const final = path.replace(DRAFT, "").replace(/(?<=^|\/)\.?tmp[-_.]/, "");
   return final.replaceAll(/[\da-f-]*(?<!\.h)\d[\da-f-]*/g, "*");

@@ -18,7 +18,7 @@ export function findMarkPattern(traits: Traits): string {
   return pathInSave(traits, "*", traits.lastFile).slice("out/".length);
 }
 
-/** What the program does in one run, which counts from 0, if it finds this folder. The run after the last interruption only exits. */
+/** The operations of one run, which counts from 0, if it finds this folder. The run after the last interruption only exits. */
 export function writeScript(traits: Traits, run: number, found: Folder): readonly Operation[] {
   const interruption = traits.interruptions[run];
   if (interruption === undefined) return [{ kind: "exit", code: 0 }];
@@ -92,7 +92,7 @@ class Script {
     this.#random = random;
   }
 
-  /** What goes on at all times, in files that stay open. */
+  /** The constant writes to files that stay open. */
   get background(): readonly Operation[] {
     const line = { kind: "write", rank: 0, bytes: SMALL_BYTES } as const;
     const byWork: Partial<Record<Work, Operation>> = {

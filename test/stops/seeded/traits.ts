@@ -1,6 +1,6 @@
 import { Random } from "../../sim/random.ts";
 
-/** What a program may do between its saves. script.ts has the operations. */
+/** The kinds of work between saves. script.ts has the operations. */
 export const WORK = [
   "answers",
   "queue",
@@ -27,7 +27,7 @@ export interface Interruption {
   readonly saves: number;
   /** For so long the program writes only logs before it is interrupted. Null if it goes on with its work. */
   readonly idleMs: number | null;
-  /** What becomes of the save that runs or begins when the program catches SIGTERM. */
+  /** The outcome of the save that runs or begins when the program catches SIGTERM. */
   readonly lastSave: "completes" | "fails" | "hangs";
 }
 
