@@ -17,7 +17,7 @@ import {
 import { TICK_MS } from "./save-on-notice.ts";
 import { isBeforeMark } from "./since-touch.ts";
 
-/** They leave room in a checkpoint's record for those of the last save. */
+/** They leave space in a checkpoint's record for those of the last save. */
 const EARLIER_NAMES_MAX = SAVE_NAMES_MAX / 2;
 
 const lastSave = z.object({
