@@ -26,7 +26,8 @@ main() {
   # The command has its own shell, because script(1) and other programs wait for all of their children.
   if [ -z "$1" ]; then
     hold_input &
-    start HUP /bin/sh -c "$line" <"$base.in" >"$base.raw"
+    # The output comes first: BusyBox (1.35) gives up opening a pipe when a child ends, as hold_input may once it has a reader.
+    start HUP /bin/sh -c "$line" >"$base.raw" <"$base.in"
   else
     follow_size 2>/dev/null &
     start KILL script -qfec "$line" /dev/null <>"$base.in" >"$base.raw"
