@@ -123,10 +123,11 @@ sort_group() {
 # Finds who may serve a saver, and who does not:
 #   servers     savers that are known to serve, and all below them
 #   callers     the savers that the servers wait for
+#   possible_servers  savers that may serve, or may be what really saves; and all below them
 #   workers     savers that another saver has started as multiprocessing does; no ranks, which have a port while their parent has none
 #   bystanders  the others that no saver is known to need
 find_servers_and_bystanders() {
-  servers='' callers='' workers='' bystanders='' reachable='' tcp_listeners=''
+  servers='' callers='' possible_servers='' workers='' bystanders='' reachable='' tcp_listeners=''
   [ -n "$savers$helpers" ] || return 0
   read_open_files $(except "$helpers" $members)
   read_sockets $savers $helpers
@@ -134,7 +135,8 @@ find_servers_and_bystanders() {
   # An abstract socket says nothing of a role: libcuda listens on one in each process.
   sockets=$(printf '%s\n' "$sockets" | grep -av '^@')
   tcp_listeners=$(list_listeners tcp)
-  listeners=$tcp_listeners$(list_listeners unix)
+  unix_listeners=$(list_listeners unix)
+  listeners=$tcp_listeners$unix_listeners
 
   needed=$savers
   for pid in $savers; do
@@ -157,18 +159,24 @@ find_servers_and_bystanders() {
   find_servers
 }
 
-# A server is a saver that another program has called. One below a saver or a launcher is none.
+# A server is a saver that another program has called. Ranks are none: they are below a launcher, or a saver with a port.
+# A child may be a driver's trainer, and a closed call leaves no trace on a Unix socket. So these are only possible servers.
 find_servers() {
   callers=$(except "$blocked" $savers)
   for listener in $(among "$listeners" $savers); do
-    ! is_below "$savers $launchers $services" "$listener" || continue
+    ! is_below "$(among "$tcp_listeners" $savers) $launchers $services" "$listener" || continue
     family=$(list_families "$listener")
     fellows=$(list_families $(list_same_program "$listener" $(except "$family" $savers)))
     # These kinds do not name the caller, which may be a fellow rank.
     [ -z "$fellows" ] && kinds='called|closed' || kinds=none
-    has "$(list_called "$kinds" $(except "$family $fellows $bystanders" $savers $others))" "$listener" || continue
-    servers="$servers $family"
-    callers=$(except "$fellows $(follow_pipes -w r- $family)" $callers)
+    if ! has "$(list_called "$kinds" $(except "$family $fellows $bystanders" $savers $others))" "$listener"; then
+      [ -n "$fellows" ] || ! has "$unix_listeners" "$listener" || possible_servers="$possible_servers $family"
+    elif is_below "$savers" "$listener"; then
+      possible_servers="$possible_servers $family $fellows"
+    else
+      servers="$servers $family"
+      callers=$(except "$fellows $(follow_pipes -w r- $family)" $callers)
+    fi
   done
 }
 
@@ -214,14 +222,15 @@ among() {
   for word; do ! has "$list" "$word" || printf '%s ' "$word"; done
 }
 
-# Asks each saver that no other saver needs any more. A worker may be what really saves, and a caller with a port may
-# train together with its server. So these waits last only for half of the grace period.
+# Asks each saver that no other saver needs any more. A worker or a possible server may be what really saves, and a
+# caller with a port may train together with its server. So these waits last only for half of the grace period.
 ask_savers() {
-  [ "$now" -lt "$half_time" ] || workers='' callers=$(except "$tcp_listeners" $callers)
+  [ "$now" -lt "$half_time" ] || workers='' possible_servers='' callers=$(except "$tcp_listeners" $callers)
   for saver in $(except "$asked" $savers); do
     recall "$saver"
     if has "$workers" "$saver" && is_any_running "$parent"; then continue; fi
     if has "$servers" "$saver" && is_any_running $callers; then continue; fi
+    if has "$possible_servers" "$saver" && is_any_running $(except "$possible_servers" $callers); then continue; fi
     ask "$saver"
   done
 }

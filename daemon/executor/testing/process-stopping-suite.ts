@@ -68,10 +68,11 @@ if "stays" in sys.argv: kept = port.accept()
 while True: port.accept()[0].sendall(b"42")
 `;
 
-/** It goes on after a failed request. With `catches`, it makes 15 more requests after TERM, or `slowly` 90. With `stays`, it keeps a connection. */
+/** It goes on after a failed request. With `catches`, it makes 15 more requests after TERM, or `slowly` 90. With `stays`, it keeps a connection. With `starts`, the server is its child. */
 const CLIENT = `
-import os, signal, socket, sys, time
+import os, signal, socket, subprocess, sys, time
 left = [1e9]
+if "starts" in sys.argv: subprocess.Popen(["python3", "serve.py", *sys.argv[1:]])
 if "catches" in sys.argv: signal.signal(signal.SIGTERM, lambda *_: left.insert(0, 90 if "slowly" in sys.argv else 15))
 if "listens" in sys.argv: port = socket.create_server(("127.0.0.1", 0))
 while not os.path.islink("port"): time.sleep(0.05)
@@ -308,6 +309,9 @@ export function testStopping(open: () => ProcessHarness): void {
       "SERVE catches & ASK catches",
       "SERVE catches & ASK catches listens",
       "SERVE unix catches stays & ASK unix catches stays",
+      "SERVE unix catches & ASK unix catches",
+      "ASK starts catches",
+      "ASK starts unix catches",
       "SERVE host & ASK host catches listens",
       "SERVE host catches & ASK host catches",
       "SERVE catches & ASK catches & wait",
