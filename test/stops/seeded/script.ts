@@ -124,7 +124,9 @@ class Script {
       this.#train();
       this.#pauseAndSave();
       from = this.#operations.findLastIndex(({ kind }) => kind === "save begins") + 1;
-      to = this.#operations.findLastIndex(({ kind }) => kind === "save whole") - 1;
+      // After its last write, a save lacks nothing, although its file is still open.
+      const whole = this.#operations.findLastIndex(({ kind }) => kind === "save whole");
+      to = this.#operations.slice(0, whole).findLastIndex(({ kind }) => kind !== "close");
     } else if (moment !== "just after a save") {
       this.#work();
       this.#add({ kind: "wait", meanwhile: this.background });
