@@ -63,6 +63,8 @@ export class BegunSave {
   readonly #named = new Set<string>();
   /** Of each name, the first weights that were written and deleted since, such as those of a save without a mark. */
   readonly #gone = new Map<string, Write>();
+  /** The names that were written again and again between two saves. Later scans may see only their write just before one. */
+  readonly #stepNames = new Set<string>();
 
   /** No daemon has seen some of those writes, so a file that was written all the time may seem to be written once. */
   #hasGap = false;
@@ -144,11 +146,7 @@ export class BegunSave {
       const at = entry && Math.max(findLastWrite(entry), this.#written.get(path) ?? 0);
       return entry && at && !isBeforeMark(entry, at, markedAt) ? { path, at } : [];
     });
-    const tied = [...this.#written].filter(([, firstAt]) => firstAt === markedAt);
     this.#learn(markedAt, markedAt, isHeld);
-    // The first step after the mark may have its very time stamp, and shows that such files belong to no save.
-    for (const [path] of this.#names.size > 0 ? tied : [])
-      if (!this.#names.has(toSaveName(path))) this.#noteWrite(path, markedAt);
     for (const { path, at } of later) this.#noteWrite(path, at);
   }
 
@@ -173,10 +171,12 @@ export class BegunSave {
     const isKnown = ({ entry }: Write): boolean => this.#names.has(toSaveName(entry.path));
     const trustsNames = this.#hasGap && writes.some((write) => isWeights(write.entry) && isKnown(write));
     const certain = trustsNames ? writes.filter(isKnown) : writes;
-    const { save, others, certainFrom } = findSave(
+    const { save, others, stepNames, certainFrom } = findSave(
       [...certain, ...this.#gone.values()],
       this.#last.declaredAt,
+      this.#stepNames,
     );
+    for (const name of stepNames) this.#stepNames.add(name);
     const entries = save.flatMap(
       ({ entry }) => (this.#listing.get(entry.path) === entry && this.#listing.get(entry.path)) || [],
     );

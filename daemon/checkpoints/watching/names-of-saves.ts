@@ -16,6 +16,15 @@ export interface Write {
   readonly lastAt: number;
 }
 
+interface Split<W extends Write> {
+  readonly save: readonly W[];
+  readonly others: readonly W[];
+  /** The names of those others that were written more than once. */
+  readonly stepNames: readonly string[];
+  /** Of the save, only what was first written from then on is sure to come again. */
+  readonly certainFrom: number;
+}
+
 /** The path without its numbers, its hashes, and the prefix or ending of a draft. */
 export function toSaveName(path: string): string {
   const final = path.replace(DRAFT, "").replace(/(?<=^|\/)\.?tmp[-_.]/, "");
@@ -29,14 +38,15 @@ export function isWeights(entry: Write["entry"]): boolean {
 /**
  * Splits what was written between two marks. The save is the weights, and all that was first written from shortly before them. An
  * earlier file belongs to it only if it was written once, and not just after the mark before. Without weights, it is everything.
- * Of the save, only what was first written from `certainFrom` on is sure to come again.
  *
  * @param since the time of the mark before, or of the start
+ * @param knownStepNames from earlier splits; beside weights, they belong to no save
  */
 export function findSave<W extends Write>(
   writes: readonly W[],
   since: number,
-): { readonly save: readonly W[]; readonly others: readonly W[]; readonly certainFrom: number } {
+  knownStepNames: ReadonlySet<string> = new Set(),
+): Split<W> {
   const isResult = ({ entry }: Write): boolean => RESULT.test(entry.path);
   const hasOtherWeights = writes.some((write) => isWeights(write.entry) && !isResult(write));
   const candidates = writes.filter(
@@ -48,18 +58,25 @@ export function findSave<W extends Write>(
   const isEarly = (at: number, begunAt: number): boolean => at - since <= EARLY_SHARE * (begunAt - since);
   // Small ones that follow the mark before are something else, such as a loss curve.
   const weights = allWeights.filter((write) => large.has(write) || !isEarly(write.firstAt, largeAt));
-  if (weights.length === 0) return { save: candidates, others: [], certainFrom: since };
+  if (weights.length === 0) return { save: candidates, others: [], stepNames: [], certainFrom: since };
   // A program may create `step-7` long before it has gathered the weights.
   const folders = new Set(weights.map(({ entry }) => dirname(entry.path)).filter((path) => /\d$/.test(path)));
   const begunAt = findFirst([...weights, ...candidates.filter(({ entry }) => folders.has(entry.path))]);
-  const isOfSave = (alike: readonly W[]): boolean => {
+  const classify = ([name, alike]: readonly [string, readonly W[]]): "save" | "step" | "other" => {
+    if (knownStepNames.has(name) && !alike.some(({ entry }) => isWeights(entry))) return "step";
     const firstAt = findFirst(alike);
-    const isOnce = alike.every(({ lastAt }) => lastAt - firstAt < SHORT_QUIET_MS);
-    return firstAt >= begunAt - QUIET_MS || (isOnce && !isEarly(firstAt, begunAt));
+    if (firstAt >= begunAt - QUIET_MS) return "save";
+    if (alike.some(({ lastAt }) => lastAt - firstAt >= SHORT_QUIET_MS)) return "step";
+    return isEarly(firstAt, begunAt) ? "other" : "save";
   };
-  const byName = [...Map.groupBy(candidates, ({ entry }) => toSaveName(entry.path)).values()];
-  const { true: save = [], false: others = [] } = Object.groupBy(byName, (alike) => `${isOfSave(alike)}`);
-  return { save: save.flat(), others: others.flat(), certainFrom: begunAt - QUIET_MS };
+  const byName = Map.groupBy(candidates, ({ entry }) => toSaveName(entry.path));
+  const { save = [], step = [], other = [] } = Object.groupBy(byName, classify);
+  return {
+    save: save.flatMap(([, alike]) => alike),
+    others: [...step, ...other].flatMap(([, alike]) => alike),
+    stepNames: step.map(([name]) => name),
+    certainFrom: begunAt - QUIET_MS,
+  };
 }
 
 function findFirst(writes: readonly Write[]): number {
