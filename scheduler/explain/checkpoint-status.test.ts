@@ -37,16 +37,6 @@ it("gives the size and holders of the newest checkpoint, beside the problem of a
   });
 });
 
-it("takes files beside the directory for no checkpoint", () => {
-  const { cluster, job } = runningJob();
-  saveCheckpoint(cluster, job);
-  const whole = cluster.job(job);
-  const steps = (whole.steps ?? []).map((step) => ({ ...step, isOnlyBeside: true as const }));
-  const status = checkpointStatus(cluster.state, { ...whole, steps }, cluster.now);
-  expect(status?.savedAtMs).toBeUndefined();
-  expect(status?.whyNone).toBe("the job has written nothing in out; its other files are kept for a restart");
-});
-
 it("two nodes that each hold their own part have one copy", () => {
   const { cluster, job } = runningJob();
   saveCheckpoint(cluster, job);

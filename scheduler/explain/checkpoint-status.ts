@@ -47,11 +47,6 @@ export function checkpointStatus(view: StateView, job: JobRecord, now: number): 
   const reported =
     savedAt === undefined ? "" : `; it reported a save of its own at ${formatInstant(savedAt)}`;
   if (newest === undefined) return { ...common, whyNone: whyNone(job) + reported };
-  if (newest.isOnlyBeside)
-    return {
-      ...common,
-      whyNone: `the job has written nothing in ${common.directory}; its other files are kept for a restart`,
-    };
   const split = newest.gang?.split;
   if (split !== undefined)
     return {

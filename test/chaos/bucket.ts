@@ -37,14 +37,14 @@ export class Bucket {
     }).run();
   }
 
-  /** Throws unless the job's results are complete in the bucket, and a checkpoint too if it has one. */
-  async readResult({ export: status, checkpoint }: Job): Promise<string> {
+  /** Throws unless the job's results are complete in the bucket, and a checkpoint too if it has saved. */
+  async readResult({ export: status }: Job, hasSaved: boolean): Promise<string> {
     const read = async (path: string): Promise<string> => {
       const reply = await fetch(`${status?.url.replace("s3:/", this.#endpoint)}/${path}`);
       if (!reply.ok) throw new Error(`the bucket lacks ${path}: ${JSON.stringify(status)}`);
       return reply.text();
     };
-    if (checkpoint?.savedAtMs) await read(`${status?.checkpoint}.complete`);
+    if (hasSaved) await read(`${status?.checkpoint}.complete`);
     await read(`${status?.results}.complete`);
     return read(`${status?.results}/result`);
   }

@@ -84,7 +84,13 @@ export class Workload {
   async #readExport(id: number): Promise<string> {
     const { owner, bucket } = this.#site;
     await waitFor(`job ${id} is exported`, async () => (await owner.job(id)).export?.pending === false);
-    return bucket.readResult(await owner.job(id));
+    const job = await owner.job(id);
+    const last = job.attempts.at(-1)?.number;
+    const hasSaved = this.#site
+      .readJournal()
+      .filter((entry) => entry.job === id && entry.attempt === last)
+      .some(({ event, step }) => event === "save" || (event === "start" && step > 0));
+    return bucket.readResult(job, hasSaved);
   }
 
   async #runJob(user: User, name: string, recipe: Recipe, random: Random): Promise<void> {
