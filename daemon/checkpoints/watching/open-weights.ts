@@ -8,6 +8,8 @@ import { findOpenForWriting } from "./writers.ts";
 export class OpenWeights {
   /** Each with the processes that had it open at the last listing. */
   readonly #writers = new Map<string, readonly number[]>();
+  /** The tables and samples that the job has changed. A monitor goes on with these after the program's death. */
+  readonly #ongoing = new Set<string>();
   #isHeld: (path: string) => boolean = () => false;
 
   get paths(): Iterable<string> {
@@ -16,15 +18,16 @@ export class OpenWeights {
 
   /** @param pids the job's processes */
   take({ changed, deleted }: ListingChanges, pids: readonly number[]): void {
-    for (const { path } of deleted) this.#writers.delete(path);
+    for (const { path } of deleted) for (const paths of [this.#writers, this.#ongoing]) paths.delete(path);
+    const files =
+      pids.length === 0 ? [] : changed.filter(({ kind, path }) => kind === "file" && mayBeSave(path));
+    // A job that goes on to other files has not been cut off.
+    const hasGoneOn = files.some(({ path }) => !this.#writers.has(path) && !this.#ongoing.has(path));
+    for (const { path } of files) if (TABLE.test(path) || BYPRODUCT.test(path)) this.#ongoing.add(path);
     const weights = changed.filter((entry) => isWeights(entry) && !this.#isHeld(entry.path));
     const paths = new Set([...this.#writers.keys(), ...weights.map(({ path }) => path)]);
     if (paths.size === 0) return;
     const open = new Map(pids.map((pid) => [pid, findOpenForWriting([pid])]));
-    // A job that goes on to other files has not been cut off.
-    const hasGoneOn =
-      pids.length > 0 &&
-      changed.some(({ kind, path }) => kind === "file" && !this.#writers.has(path) && isWork(path));
     for (const path of paths) {
       const writers = pids.filter((pid) => {
         const access = open.get(pid)?.get(basename(path));
@@ -42,9 +45,4 @@ export class OpenWeights {
     this.#isHeld = isHeld;
     this.#writers.clear();
   }
-}
-
-/** A monitor or a script writes other files also after the program's death. */
-function isWork(path: string): boolean {
-  return mayBeSave(path) && !BYPRODUCT.test(path) && !TABLE.test(path);
 }

@@ -105,6 +105,19 @@ it("takes weights for cut off if their writer has gone, and only logs follow", a
   expect(isBegun(gang)).toBe(false);
 });
 
+it("takes weights for finished if their writer has gone, and a table follows that no monitor has written", async () => {
+  using gang = afterFirstSave();
+  gang.pids = [process.pid];
+  gang.write(0, "gpu.csv", "1");
+  await using _ = await fs.promises.open(gang.path(0, "final.pt"), "w");
+  gang.observe(0);
+  gang.pids = [process.ppid];
+  gang.write(0, "gpu.csv", "12");
+  expect(isBegun(gang)).toBe(true);
+  gang.write(0, "answers.jsonl", "1");
+  expect(isBegun(gang)).toBe(false);
+});
+
 it.each(["runs.db", "metrics.h5"])("does not take %s or a log for a part of the save", async (name) => {
   using gang = new TestGang(1);
   gang.pids = [process.pid];
