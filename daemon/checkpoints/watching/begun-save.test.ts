@@ -17,7 +17,7 @@ function findBeginning(script: string): string | undefined {
     }
     const before = listing;
     const times = { birthtimeMs: before.get(path)?.birthtimeMs ?? at, mtimeMs: at, ctimeMs: at, atimeMs: at };
-    const size = path.endsWith(".pt") ? 1e9 : 10;
+    const size = path.startsWith("optimizer") ? 12e9 : path.endsWith(".pt") ? 1e9 : 10;
     const file = { path, kind: "file", mode: 0o644, size, ino: 1, nlink: 1, target: "", ...times } as const;
     listing = new Map([...before, [path, file]]);
     begun.take(compareListings(before, listing));
@@ -25,7 +25,7 @@ function findBeginning(script: string): string | undefined {
   return begun.findBeginning(() => false);
 }
 
-const FIRST_SAVE = "history.json@1 history.json@9 model.pt@10 mark@11";
+const FIRST_SAVE = "history.json@1 history.json@9 model.pt@10 mark@11 model.pt@12 mark@13";
 
 it("remembers a file that is written between saves, although later scans see it only at a save", () => {
   expect(findBeginning(`${FIRST_SAVE} history.json@19 model.pt@20 mark@21 history.json@22`)).toBeUndefined();
@@ -36,7 +36,21 @@ it("takes a file for a part of the save, although it was once written at the sta
   expect(findBeginning(script)).toBe("step.json");
 });
 
-it("takes that file for the save of a later phase without weights", () => {
+it("takes it for a part of the save once two marks in a row agree", () => {
+  const saves = [1, 2, 3].map((nth) => `step.json@${nth}0 model.pt@${nth}1 mark@${nth}2`);
+  expect(findBeginning(`step.json@1 ${saves.join(" ")} step.json@40`)).toBe("step.json");
+});
+
+it("keeps the names of a save through one mark of something else", () => {
+  expect(findBeginning("step.json@9 model.pt@10 mark@11 best.pt@15 mark@16 step.json@29")).toBe("step.json");
+});
+
+it("keeps the name of smaller weights, although a second save at once makes them seem to follow the mark", () => {
+  const saves = "model.pt@60 optimizer.pt@66 mark@67 model.pt@68 optimizer.pt@74 mark@75";
+  expect(findBeginning(`${saves} model.pt@130`)).toBe("model.pt");
+});
+
+it("takes a step's file for the save of a later phase without weights", () => {
   expect(findBeginning(`${FIRST_SAVE} history.json@20 mark@21 history.json@22`)).toBe("history.json");
 });
 

@@ -63,8 +63,14 @@ export class BegunSave {
   readonly #named = new Set<string>();
   /** Of each name, the first weights that were written and deleted since, such as those of a save without a mark. */
   readonly #gone = new Map<string, Write>();
-  /** The names that were written again and again between two saves. Later scans may see only their write just before one. */
-  readonly #stepNames = new Set<string>();
+  /*
+   * One mark may mislead: a late scan sees only the last write of a step's file, and a mark after `best.pt` has none of the save's
+   * names. So the names of a save and those of the steps both outlast one mark that disagrees.
+   */
+  /** The names that were written again and again, the last time that they were written between two marks. */
+  #stepNames: ReadonlySet<string> = new Set();
+  /** The names of saves with which the mark before disagreed. */
+  #doubtedNames: ReadonlySet<string> = new Set();
 
   /** No daemon has seen some of those writes, so a file that was written all the time may seem to be written once. */
   #hasGap = false;
@@ -176,7 +182,8 @@ export class BegunSave {
       this.#last.declaredAt,
       this.#stepNames,
     );
-    for (const name of stepNames) this.#stepNames.add(name);
+    const writtenNames = new Set(certain.map(({ entry }) => toSaveName(entry.path)));
+    this.#stepNames = this.#stepNames.difference(writtenNames).union(new Set(stepNames));
     const entries = save.flatMap(
       ({ entry }) => (this.#listing.get(entry.path) === entry && this.#listing.get(entry.path)) || [],
     );
@@ -187,17 +194,28 @@ export class BegunSave {
     const stillThere = this.#last.lastPaths.filter((path) => this.#listing.has(path));
     if (entries.length === 0) return this.#keep({ ...this.#last, declaredAt, lastPaths: stillThere });
 
-    const earlier = this.#last.names?.filter(mayComeAgain).slice(-EARLIER_NAMES_MAX) ?? [];
+    const counted = countByName(entries);
+    const earlier = this.#reviseEarlierNames(counted, others);
     const names = new Map(earlier.map(([name, , bytes]): [string, SaveName] => [name, [name, 0, bytes]]));
-    for (const { entry } of others) names.delete(toSaveName(entry.path));
     const doubtful = new Set(
       save.flatMap(({ entry, firstAt }) => (firstAt < certainFrom ? toSaveName(entry.path) : [])),
     );
-    for (const [name, [, count, bytes]] of countByName(entries)) {
-      names.delete(name);
+    for (const [name, [, count, bytes]] of counted)
       names.set(name, [name, doubtful.has(name) ? 0 : count, bytes]);
-    }
     this.#keep({ declaredAt, names: [...names.values()], lastPaths: listLastPaths(entries) });
+  }
+
+  /** Returns the names of earlier saves that stay, although the newest lacks them. @param others its writes that belong to no save */
+  #reviseEarlierNames(newest: ReadonlyMap<string, SaveName>, others: readonly Write[]): readonly SaveName[] {
+    const otherNames = new Set(others.map(({ entry }) => toSaveName(entry.path)));
+    const lacking =
+      this.#last.names?.filter(([name]) => !newest.has(name) && !this.#stepNames.has(name)) ?? [];
+    const doubted = new Set(
+      lacking.flatMap((one) => (otherNames.has(one[0]) || !mayComeAgain(one) ? one[0] : [])),
+    );
+    const kept = lacking.filter(([name]) => !doubted.has(name) || !this.#doubtedNames.has(name));
+    this.#doubtedNames = doubted;
+    return kept.slice(-EARLIER_NAMES_MAX);
   }
 
   #noteWrite(path: string, at: number): void {

@@ -19,7 +19,7 @@ export interface Write {
 interface Split<W extends Write> {
   readonly save: readonly W[];
   readonly others: readonly W[];
-  /** The names of those others that were written more than once. */
+  /** The names of those others that these writes show to be written again and again. */
   readonly stepNames: readonly string[];
   /** Of the save, only what was first written from then on is sure to come again. */
   readonly certainFrom: number;
@@ -40,7 +40,7 @@ export function isWeights(entry: Write["entry"]): boolean {
  * earlier file belongs to it only if it was written once, and not just after the mark before. Without weights, it is everything.
  *
  * @param since the time of the mark before, or of the start
- * @param knownStepNames from earlier splits; beside weights, they belong to no save
+ * @param knownStepNames beside weights, they belong to no save, however late they were written
  */
 export function findSave<W extends Write>(
   writes: readonly W[],
@@ -63,11 +63,11 @@ export function findSave<W extends Write>(
   const folders = new Set(weights.map(({ entry }) => dirname(entry.path)).filter((path) => /\d$/.test(path)));
   const begunAt = findFirst([...weights, ...candidates.filter(({ entry }) => folders.has(entry.path))]);
   const classify = ([name, alike]: readonly [string, readonly W[]]): "save" | "step" | "other" => {
-    if (knownStepNames.has(name) && !alike.some(({ entry }) => isWeights(entry))) return "step";
     const firstAt = findFirst(alike);
-    if (firstAt >= begunAt - QUIET_MS) return "save";
-    if (alike.some(({ lastAt }) => lastAt - firstAt >= SHORT_QUIET_MS)) return "step";
-    return isEarly(firstAt, begunAt) ? "other" : "save";
+    const isClose = firstAt >= begunAt - QUIET_MS;
+    if (!isClose && alike.some(({ lastAt }) => lastAt - firstAt >= SHORT_QUIET_MS)) return "step";
+    if (knownStepNames.has(name) && !alike.some(({ entry }) => isWeights(entry))) return "other";
+    return isClose || !isEarly(firstAt, begunAt) ? "save" : "other";
   };
   const byName = Map.groupBy(candidates, ({ entry }) => toSaveName(entry.path));
   const { save = [], step = [], other = [] } = Object.groupBy(byName, classify);
@@ -105,10 +105,11 @@ export function countByName(entries: readonly Scanned[]): ReadonlyMap<string, Sa
 
 /** The names of the weights; without any, that of the largest files. However they are written, they are no logs. */
 export function listMainNames(names: readonly SaveName[]): readonly string[] {
-  const weights = keepLarge(
-    names.filter(([name]) => WEIGHTS.test(name)),
-    ([, , bytes]) => bytes,
-  );
+  const allWeights = names.filter(([name]) => WEIGHTS.test(name));
+  // A large file of an earlier save, such as a cache, must not hide the present weights.
+  const sizeOf = ([, , bytes]: SaveName): number => bytes;
+  const present = allWeights.filter(([, count]) => count > 0);
+  const weights = [...new Set([...keepLarge(allWeights, sizeOf), ...keepLarge(present, sizeOf)])];
   const main = weights.length > 0 ? weights : names.toSorted(([, , a], [, , b]) => b - a).slice(0, 1);
   return main.map(([name]) => name);
 }
