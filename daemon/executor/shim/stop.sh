@@ -132,8 +132,9 @@ find_servers_and_bystanders() {
   read_open_files $(except "$helpers" $members)
   read_sockets $savers $helpers
   reachable=$(list_listeners 'tcp|unix')
-  # An abstract socket says nothing of a role: libcuda listens on one in each process.
-  sockets=$(printf '%s\n' "$sockets" | grep -av '^@')
+  # These say nothing of a role. libcuda listens on an abstract socket in each process, and multiprocessing below pymp-*
+  # in each that puts a tensor on a queue (multiprocessing/resource_sharer.py).
+  sockets=$(printf '%s\n' "$sockets" | grep -avE '^@|/pymp-')
   tcp_listeners=$(list_listeners tcp)
   unix_listeners=$(list_listeners unix)
   listeners=$tcp_listeners$unix_listeners
@@ -230,7 +231,7 @@ ask_savers() {
     recall "$saver"
     if has "$workers" "$saver" && is_any_running "$parent"; then continue; fi
     if has "$servers" "$saver" && is_any_running $callers; then continue; fi
-    if has "$possible_servers" "$saver" && is_any_running $(except "$possible_servers" $callers); then continue; fi
+    if has "$possible_servers" "$saver" && is_any_running $(except "$possible_servers" $callers $(among "$blocked" $savers)); then continue; fi
     ask "$saver"
   done
 }

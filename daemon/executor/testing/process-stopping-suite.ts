@@ -72,7 +72,7 @@ while True: port.accept()[0].sendall(b"42")
 const CLIENT = `
 import os, signal, socket, subprocess, sys, time
 left = [1e9]
-if "starts" in sys.argv: subprocess.Popen(["python3", "serve.py", *sys.argv[1:]])
+if "starts" in sys.argv: subprocess.Popen(["timeout", "900"] * ("wrapped" in sys.argv) + ["python3", "serve.py", *sys.argv[1:]])
 if "catches" in sys.argv: signal.signal(signal.SIGTERM, lambda *_: left.insert(0, 90 if "slowly" in sys.argv else 15))
 if "listens" in sys.argv: port = socket.create_server(("127.0.0.1", 0))
 while not os.path.islink("port"): time.sleep(0.05)
@@ -142,6 +142,9 @@ if "cuda" in sys.argv:
     driver = socket.create_server(f"\\0uvmfd-{port.getsockname()[1]}", family=socket.AF_UNIX)
     inner = socket.socket(socket.AF_UNIX)
     inner.connect(driver.getsockname())
+if "queue" in sys.argv:
+    import multiprocessing.resource_sharer
+    multiprocessing.resource_sharer.DupFd(0)
 if "store" in sys.argv and sys.argv[1] == "0":
     os.symlink(str(port.getsockname()[1]), "store")
     port.accept()[0].close()
@@ -312,6 +315,7 @@ export function testStopping(open: () => ProcessHarness): void {
       "SERVE unix catches & ASK unix catches",
       "ASK starts catches",
       "ASK starts unix catches",
+      "ASK starts wrapped catches",
       "SERVE host & ASK host catches listens",
       "SERVE host catches & ASK host catches",
       "SERVE catches & ASK catches & wait",
@@ -338,6 +342,7 @@ export function testStopping(open: () => ProcessHarness): void {
       ["python3 sidecar.py ranks & until [ -e up ]; do sleep 0.1; done; RANK 0 store & RANK 1 store", 2],
       ["RANK 0 & python3 sidecar.py & wait", 1],
       ["python3 sidecar.py & RANK 0 cuda", 1],
+      ["python3 sidecar.py & RANK 0 queue", 1],
     ])("signals a saver at once that listens, but serves no other program: %s", async (line, count) => {
       const command = await start(line.replaceAll("RANK", "python3 rank.py"));
       await harness.executor.endPart(part, 600_000);
