@@ -1,6 +1,7 @@
 import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { errorMessage } from "../../../runtime/errors.ts";
+import { every } from "../../../runtime/periodic.ts";
 import type { TestMesh } from "../../harness/test-mesh.ts";
 import { findFault } from "./oracle.ts";
 import { countRanks, PROJECT } from "./script.ts";
@@ -9,6 +10,7 @@ import { Trial, type MeshEvent } from "./trial.ts";
 
 /** With many more at a time, two cores starve the daemons of their heartbeats. */
 const RANKS_MAX = 36;
+const CLEAR_EVERY_MS = 2_000;
 
 /** Null if the seed has passed. */
 export type Failure = { readonly kind: string; readonly detail: string } | null;
@@ -33,6 +35,8 @@ export async function runBatch(
   const player = join(mesh.dir, "play.py");
   copyFileSync(join(import.meta.dirname, "play.py"), player);
   const code = await uploadProject(mesh);
+  using cleanup = new DisposableStack();
+  cleanup.defer(keepNodesHealthy(mesh));
   const approaching = new Barrier(programs.length);
   const arriving = new Barrier(programs.length);
   const places: string[] = [];
@@ -80,6 +84,20 @@ export async function runBatch(
   if (node !== undefined) await mesh.daemon(node).start();
   await mesh.untilWhole();
   return new Map(outcomes);
+}
+
+/** The programs crash on purpose, and then succeed on other nodes. The mesh blames the first. Returns the stop function. */
+function keepNodesHealthy({ client }: TestMesh): () => void {
+  const clear = async () => {
+    const blamed = (await client.nodes()).filter(({ state }) => state === "unhealthy");
+    if (blamed.length > 0)
+      await client.clear(
+        blamed.map(({ name }) => name),
+        "the crashes were planned",
+      );
+  };
+  // No daemon answers while all restart.
+  return every(CLEAR_EVERY_MS, clear, { onError: () => undefined });
 }
 
 function uploadProject(mesh: TestMesh) {

@@ -54,6 +54,11 @@ it("all ranks get the same instant", () => {
   expect(check([run], [after(1), after(2)])).toBe("no instant");
 });
 
+it("a draft is no half save", () => {
+  const { run, after } = play([SAVE, TRAINING, [{ kind: "save begins" }, ...write("model.tmp")]]);
+  expect(check([run], [after(3)])).toBe("right");
+});
+
 it("half a save is a fault only once the program has marked", () => {
   const { run, after } = play([SAVE, TRAINING, HALF_SAVE]);
   expect(check([run], [after(3)])).toBe("half a save");

@@ -11,6 +11,7 @@ import {
 /** A save that the next one follows sooner is due only if the mesh has reported it. */
 export const TIME_TO_STORE_MS = 10_000;
 const ENTRIES_SHOWN = 6;
+const DRAFT = /\/tmp-|\.tmp$/;
 
 /** One attempt of a job. */
 export interface Run {
@@ -27,6 +28,8 @@ export interface Run {
 export interface History {
   readonly runs: readonly Run[];
   readonly marks: boolean;
+  /** Its mark is the last file of a save. */
+  readonly isNamed?: boolean;
   /** Whether the rank's folder is to have the path, if the program has written it. */
   readonly concerns: (rank: number, path: string) => boolean;
 }
@@ -52,12 +55,14 @@ interface Instant {
  * 3. If the program marks its saves, the instant is not inside a save.
  * 4. After a stop or a crash, it is the last instant, unless something of a save was written since the last declared one.
  *
- * It excuses four things:
+ * It excuses these things:
  *
  * - A file that the program only appends to may be of a later instant than the rest.
  * - A program that hangs until it is killed may outlive its server.
  * - Rule 3 holds from the first declared save on. Before it, there is nothing to go back to.
- * - Rule 2 leaves out a save that the next one follows within `TIME_TO_STORE_MS`, unless the mesh has reported it.
+ * - For rule 3, a save begins with its first entry that is no draft. No program loads a draft.
+ * - Rule 2 leaves out a save that the next one follows within `TIME_TO_STORE_MS`, unless the mesh has reported it. After a named
+ *   file, SIGKILL counts as the next save, because nobody can tell whether that file was finished.
  */
 export function findFault(history: History): Fault | undefined {
   let past: readonly Instant[] = [];
@@ -73,7 +78,7 @@ export function findFault(history: History): Fault | undefined {
     const restored = history.runs[index + 1]?.found;
     if (restored === undefined) break;
     replicatedAtMs = Math.max(replicatedAtMs, run.replicatedAtMs);
-    const instants = [...past, ...listInstants(run, restored)];
+    const instants = [...past, ...listInstants(history, run, restored)];
     const verdict = checkRestore(history, { ...run, replicatedAtMs }, instants, restored);
     if (typeof verdict !== "number") return { ...verdict, run: index };
     past = instants.slice(0, verdict + 1);
@@ -81,8 +86,12 @@ export function findFault(history: History): Fault | undefined {
   return undefined;
 }
 
-function listInstants({ found, entries }: Run, restored: readonly Folder[]): readonly Instant[] {
-  let folder = mergeRanks(found);
+function listInstants(
+  { concerns }: History,
+  { found, entries }: Run,
+  restored: readonly Folder[],
+): readonly Instant[] {
+  let folder = mergeRanks(found, concerns);
   const instants: Instant[] = [{ folder }];
   for (const entry of entries) {
     if (entry.kind === "write") {
@@ -97,8 +106,11 @@ function listInstants({ found, entries }: Run, restored: readonly Folder[]): rea
   return instants;
 }
 
-function mergeRanks(folders: readonly Folder[]): Folder {
-  return Object.fromEntries(folders.toReversed().flatMap((folder) => Object.entries(folder)));
+export function mergeRanks(folders: readonly Folder[], concerns: History["concerns"]): Folder {
+  const own = folders.map((folder, rank) =>
+    Object.entries(folder).filter(([path]) => rank === 0 || concerns(rank, path)),
+  );
+  return Object.fromEntries(own.toReversed().flat());
 }
 
 /** Returns the index of the restored instant, if that keeps all rules. */
@@ -124,7 +136,7 @@ function checkRestore(
     );
   }
 
-  const saves = listSaves(instants);
+  const saves = listSaves(instants, history.isNamed === true);
   const declared = saves.filter(({ isDeclared }) => isDeclared);
   const due = declared.findLast(
     ({ wholeAtMs, nextAtMs }) =>
@@ -140,7 +152,7 @@ function checkRestore(
 
   const guarded = history.marks ? saves.filter(({ begin }) => begin > (declared[0]?.whole ?? Infinity)) : [];
   const outside = matches.findLast(
-    (index) => !guarded.some(({ begin, whole }) => begin < index && index < whole),
+    (index) => !guarded.some(({ visible, whole }) => visible <= index && index < whole),
   );
   if (outside === undefined)
     return fault("half a save", newest, "the folder is that of an instant inside a save:");
@@ -158,6 +170,8 @@ function checkRestore(
 interface Save {
   /** Indexes of instants. */
   readonly begin: number;
+  /** Its first entry that is no draft; Infinity for none. */
+  readonly visible: number;
   /** Infinity if the save was cut. */
   readonly whole: number;
   readonly wholeAtMs: number;
@@ -167,23 +181,31 @@ interface Save {
 }
 
 /** The saves of which anything was written. */
-function listSaves(instants: readonly Instant[]): readonly Save[] {
+function listSaves(instants: readonly Instant[], isNamed: boolean): readonly Save[] {
   const begins = [...instants.keys()].filter(
     (index) => instants[index]?.entry?.kind === "save begins" && instants[index + 1]?.entry !== undefined,
   );
   return begins.map((begin, number) => {
     const next = begins[number + 1] ?? Infinity;
-    const find = (kind: Entry["kind"]) =>
-      instants.findIndex(({ entry }, index) => begin < index && index < next && entry?.kind === kind);
-    const whole = find("save whole");
+    const findFirst = (fits: (entry: Entry) => boolean) =>
+      instants.findIndex(({ entry }, index) => begin < index && index < next && entry && fits(entry));
+    const find = (kind: Entry["kind"]) => findFirst((entry) => entry.kind === kind);
+    const [whole, visible] = [find("save whole"), findFirst(makesFinalEntry)];
+    const killed = isNamed ? instants[find("die")] : undefined;
     return {
       begin,
+      visible: visible < 0 ? Infinity : visible,
       whole: whole < 0 ? next : whole,
       wholeAtMs: whole < 0 ? Infinity : dateSave(instants.slice(begin, whole).map(({ entry }) => entry)),
-      nextAtMs: instants[next]?.entry?.atMs ?? Infinity,
+      nextAtMs: (killed ?? instants[next])?.entry?.atMs ?? Infinity,
       isDeclared: find("save declared") >= 0,
     };
   });
+}
+
+function makesFinalEntry(entry: Entry): boolean {
+  if (entry.kind === "rename") return !DRAFT.test(entry.to);
+  return (entry.kind === "open" || entry.kind === "mkdir") && !DRAFT.test(entry.path);
 }
 
 function listDifferences(

@@ -6,7 +6,7 @@ import { untilOrThrow } from "../../harness/test-daemon.ts";
 import type { TestMesh } from "../../harness/test-mesh.ts";
 import { SYSTEM_PYTHON } from "../../machine.ts";
 import { dateSave, describeEntry, type Entry, type Folder, type Operation } from "./journal.ts";
-import type { History, Run } from "./oracle.ts";
+import { mergeRanks, type History, type Run } from "./oracle.ts";
 import { countRanks, findMarkPattern, findWriter, writeScript } from "./script.ts";
 import type { Interruption, Traits } from "./traits.ts";
 
@@ -54,16 +54,21 @@ export class Trial {
     }
     await this.#startRun();
     this.#runs.push({ attempt: this.#attempt, hasLostNode: false, replicatedAtMs: 0 });
-    const { nodes, marks } = this.traits;
+    const { marks } = this.traits;
     return {
       runs: this.#runs.map((run) => ({ ...run, ...this.#readJournal(run.attempt) })),
       marks: marks !== "never",
-      // gpumesh makes the checkpoint directory itself, and merges only that between separate folders.
-      concerns: (rank, path) =>
-        path !== "out" &&
-        (nodes !== "two with separate folders" || path.startsWith("out/") || findWriter(path) === rank),
+      isNamed: marks === "named",
+      concerns: this.#concerns,
     };
   }
+
+  /** gpumesh makes the checkpoint directory itself, and merges only that between separate folders. */
+  readonly #concerns = (rank: number, path: string): boolean =>
+    path !== "out" &&
+    (this.traits.nodes !== "two with separate folders" ||
+      path.startsWith("out/") ||
+      findWriter(path) === rank);
 
   async untilSucceeded(): Promise<void> {
     const isOver = async () => hasEnded(await this.#mesh.client.job(this.#id));
@@ -126,8 +131,8 @@ export class Trial {
     const findNext = () => this.#listAttempts().find((attempt) => attempt > this.#attempt);
     await this.#untilProgram("a start", () => findNext() !== undefined);
     this.#attempt = findNext() ?? 0;
-    const [first, second] = this.#readJournal(this.#attempt).found;
-    const script = writeScript(this.traits, this.#runs.length, { ...second, ...first });
+    const found = mergeRanks(this.#readJournal(this.#attempt).found, this.#concerns);
+    const script = writeScript(this.traits, this.#runs.length, found);
     this.#write(`script-${this.#attempt}`, script);
     return script;
   }
