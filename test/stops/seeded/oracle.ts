@@ -61,8 +61,8 @@ interface Instant {
  * - A program that hangs until it is killed may outlive its server.
  * - Rule 3 holds from the first declared save on. Before it, there is nothing to go back to.
  * - For rule 3, a save begins with its first entry that is no draft. No program loads a draft.
- * - Rule 2 leaves out a save that the next one follows within `TIME_TO_STORE_MS`, unless the mesh has reported it. After a named
- *   file, SIGKILL counts as the next save, because nobody can tell whether that file was finished.
+ * - Rule 2 leaves out a save that the next one follows within `TIME_TO_STORE_MS`, unless the mesh has reported it.
+ * - A named file declares nothing if SIGKILL follows within that time, because nobody can tell whether it was finished.
  */
 export function findFault(history: History): Fault | undefined {
   let past: readonly Instant[] = [];
@@ -191,14 +191,15 @@ function listSaves(instants: readonly Instant[], isNamed: boolean): readonly Sav
       instants.findIndex(({ entry }, index) => begin < index && index < next && entry && fits(entry));
     const find = (kind: Entry["kind"]) => findFirst((entry) => entry.kind === kind);
     const [whole, visible] = [find("save whole"), findFirst(makesFinalEntry)];
-    const killed = isNamed ? instants[find("die")] : undefined;
+    const wholeAtMs = whole < 0 ? Infinity : dateSave(instants.slice(begin, whole).map(({ entry }) => entry));
+    const killedAtMs = (isNamed ? instants[find("die")]?.entry?.atMs : undefined) ?? Infinity;
     return {
       begin,
       visible: visible < 0 ? Infinity : visible,
       whole: whole < 0 ? next : whole,
-      wholeAtMs: whole < 0 ? Infinity : dateSave(instants.slice(begin, whole).map(({ entry }) => entry)),
-      nextAtMs: (killed ?? instants[next])?.entry?.atMs ?? Infinity,
-      isDeclared: find("save declared") >= 0,
+      wholeAtMs,
+      nextAtMs: instants[next]?.entry?.atMs ?? Infinity,
+      isDeclared: find("save declared") >= 0 && killedAtMs - wholeAtMs >= TIME_TO_STORE_MS,
     };
   });
 }
