@@ -154,6 +154,18 @@ it("rows that are appended after the mark are no status", () => {
   expect(directory.marks).toMatchObject({ grownPath: "rows.csv", statusPaths: ["eta"] });
 });
 
+it.each([
+  ["last.pt", 1],
+  ["cursor", 0],
+])("rows that lead %s begin the next save only if that has no weights: %i marks", (name, count) => {
+  const directory = new Directory(name);
+  directory.play(`9 rows.csv 1 ${name} 1`);
+  directory.write("rows.csv", 200);
+  directory.logs = ["rows.csv"];
+  directory.play("9");
+  expect(directory.marked.size).toBe(count);
+});
+
 it("a log of any name and size does not hold up a mark", () => {
   const directory = new Directory("last.pt");
   directory.logs = ["metrics.json"];

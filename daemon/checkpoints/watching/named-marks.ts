@@ -164,7 +164,8 @@ export class NamedMarks {
       if (ctimeMs - markedAt > QUIET_MS) this.#order.noteBeforeMark(path, true);
     if (match?.isCutOff) this.#noteCutOff(match);
     else if (match !== undefined) this.#noteMatch(match, wasAway, pids);
-    for (const write of later) if (!this.#between.has(write.path)) this.#noteLater(write);
+    for (const write of later)
+      if (!this.#between.has(write.path)) this.#noteLater(write, isLog?.(write.path) === true);
 
     if (this.#match === null) this.#noteLikely(others);
     if (!this.#isPassed && this.#quietMs >= this.#quietMsNeeded) this.#notePause();
@@ -302,16 +303,18 @@ export class NamedMarks {
     for (const path of this.#edits.keys()) if (!this.isBusy(path)) this.#edits.delete(path);
   }
 
-  #noteLater(write: Write): void {
+  #noteLater(write: Write, isLog: boolean): void {
     const { path, kind, ctimeMs, isNew, wasOpen, isCutOff } = write;
+    // A resumed job would append these rows again.
+    const hasNewRows = TABLE.test(path) && this.#edits.get(path)?.hasOnlyGrown === true;
+    // They begin no save, unless the job has no weights: then they may be the very work that it marks.
+    if (hasNewRows && isLog && this.#listing?.values().some(isWeights) === true) return;
     const isLate =
       !wasOpen && ctimeMs - (this.#match?.ctimeMs ?? 0) > Math.max(QUIET_MS, this.#quietMsNeeded);
     const beginsNextSave = this.#order.noteAfterMark(path, { isNew, isLate });
     // A daemon that starts inside a save does not learn which files lead one.
     const mayBeHalfSave = isLate && WEIGHTS.test(path) && !RESULT.test(path);
     this.#isPassed ||= beginsNextSave || isCutOff || mayBeHalfSave;
-    // A resumed job would append these rows again.
-    const hasNewRows = TABLE.test(path) && this.#edits.get(path)?.hasOnlyGrown === true;
     if (this.#isPassed || kind === "folder" || hasNewRows) return;
     this.#followers.set(toSeries(path), write);
     this.#followedAt = ctimeMs;
