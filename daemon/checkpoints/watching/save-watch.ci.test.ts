@@ -154,19 +154,6 @@ it("takes the whole directory at a touch after which older files have changed", 
   expect(gang.files(0)).toEqual({ "step.json": "1", "model-2.pt": "weights", "history.json": "2" });
 });
 
-it("keeps a marked save whose job ends in the middle of best.pt, after it has deleted the save before", async () => {
-  using gang = afterFirstSave();
-  gang.pids = [process.pid];
-  gang.write(0, "model-2.pt", "weights");
-  gang.mark(0);
-  fs.rmSync(gang.path(0, "model-1.pt"));
-  gang.awaitTick();
-  await using _ = await fs.promises.open(gang.path(0, "best.pt"), "w");
-  expect(gang.observe(0).save?.touch).toBe("missed");
-  gang.pids = [];
-  expect(gang.observe(0).save?.touch).toBe("changed");
-});
-
 it("leaves out the next save only if no status file has changed since the touch", () => {
   using gang = afterFirstSave();
   gang.write(0, "cursor", "0");

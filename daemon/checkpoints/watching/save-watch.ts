@@ -3,7 +3,6 @@ import { basename } from "node:path";
 import { SAVE_NAMES_MAX, type SaveName } from "../../../model/job/checkpoint.ts";
 import { overwriteDisposable, readDisposable } from "../../../runtime/node-files.ts";
 import { shownPath } from "../../../transfer/manifest.ts";
-import { RESULT } from "../../../transfer/save-names.ts";
 import type { Listing } from "../../artifacts/trees/scan-folder.ts";
 import type { BesideFiles } from "../beside/beside-files.ts";
 import { isBeside, parseBeside } from "../beside/beside-paths.ts";
@@ -128,16 +127,13 @@ export class SaveWatch {
     return this.#findBeginning() !== undefined;
   }
 
-  /** @param isIgnored whether these unfinished weights begin no save */
-  #findBeginning(isIgnored: (path: string) => boolean = () => false): string | undefined {
+  #findBeginning(): string | undefined {
     const { declaredAt } = this.#begun.last;
     const beganAt = statSync(this.#options.beginMark, { throwIfNoEntry: false })?.ctimeMs ?? 0;
     const written = this.#begun.findBeginning(
       (path) => this.#detector.hasOnlyGrown(path, declaredAt) || this.#detector.isStatus(path),
     );
-    const open = [...this.#open.paths].find(
-      (path) => this.#begun.mayBeModel(path) && !this.#isLog(path) && !isIgnored(path),
-    );
+    const open = [...this.#open.paths].find((path) => this.#begun.mayBeModel(path) && !this.#isLog(path));
     return (
       written ??
       parseBeside(open ?? "")?.path ??
@@ -151,10 +147,7 @@ export class SaveWatch {
     // Without weights, the appended lines may be the very work that the job marks.
     const mayBeNewer = (path: string): boolean =>
       this.#begun.hasWeights && this.#findDetector(path).hasOnlyGrown(path, this.#markedAt);
-    const state = this.#sinceTouch.classify(this.#isBegun, this.#isLog, mayBeNewer, this.#beside?.sinceTouch);
-    if (state !== "missed" || this.#pids.length > 0) return state;
-    // Nobody will finish `best.pt` any more. It is cut off on a shared disk too, and must not cost the marked save.
-    return this.#findBeginning((path) => RESULT.test(path)) === undefined ? "changed" : state;
+    return this.#sinceTouch.classify(this.#isBegun, this.#isLog, mayBeNewer, this.#beside?.sinceTouch);
   }
 
   #findDetector(path: string): SaveDetector {
