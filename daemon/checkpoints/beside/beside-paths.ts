@@ -9,7 +9,7 @@ const PREFIX = /^\.gpumesh-workdir-(\d+)(?:\/|$)/;
 
 /** Many programs write theirs into a new folder at each start. */
 const SETTINGS =
-  /(?:^|\/)(?:\w*(?:args|config)[a-z_]*|h?params|hyp|cfg|conf|opts?|options|settings|cmd|command)\.(?:json|ya?ml|toml|ini|cfg|txt|py|gin)$/;
+  /(?:^|\/)(?!best)[^/]*(?:args|config[a-z_]*|params|hyp|cfg|conf|opts?|options|settings|cmd|command)\.(?:json|ya?ml|toml|ini|cfg|txt|py|gin)$/;
 
 export function nameBesideFolder(node: number): string {
   return `.gpumesh-workdir-${node}`;
