@@ -62,6 +62,7 @@ interface Instant {
  * - Rule 3 holds from the first declared save on. Before it, there is nothing to go back to.
  * - For rule 3, a save begins with its first entry that is no draft. No program loads a draft.
  * - Rule 2 leaves out a save that the next one follows within `TIME_TO_STORE_MS`, unless the mesh has reported it.
+ * - A `best.pt` that is never finished counts as a begun save. Half of it would be a wrong result.
  * - A named file declares nothing if SIGKILL follows within that time, because nobody can tell whether it was finished.
  */
 export function findFault(history: History): Fault | undefined {
@@ -183,7 +184,9 @@ interface Save {
 /** The saves of which anything was written. */
 function listSaves(instants: readonly Instant[], isNamed: boolean): readonly Save[] {
   const begins = [...instants.keys()].filter(
-    (index) => instants[index]?.entry?.kind === "save begins" && instants[index + 1]?.entry !== undefined,
+    (index) =>
+      (instants[index]?.entry?.kind === "save begins" && instants[index + 1]?.entry !== undefined) ||
+      beginsCutBest(instants, index),
   );
   return begins.map((begin, number) => {
     const next = begins[number + 1] ?? Infinity;
@@ -202,6 +205,14 @@ function listSaves(instants: readonly Instant[], isNamed: boolean): readonly Sav
       isDeclared: find("save declared") >= 0 && killedAtMs - wholeAtMs >= TIME_TO_STORE_MS,
     };
   });
+}
+
+function beginsCutBest(instants: readonly Instant[], index: number): boolean {
+  const { entry } = instants[index] ?? {};
+  if (entry?.kind !== "open" || !entry.path.endsWith("best.pt")) return false;
+  return !instants
+    .slice(index)
+    .some((later) => later.entry?.kind === "close" && later.entry.path === entry.path);
 }
 
 function makesFinalEntry(entry: Entry): boolean {

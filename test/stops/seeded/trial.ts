@@ -10,8 +10,8 @@ import { mergeRanks, type History, type Run } from "./oracle.ts";
 import { countRanks, findMarkPattern, findWriter, writeScript } from "./script.ts";
 import type { Interruption, Traits } from "./traits.ts";
 
-/** A save that is to be killed waits for the second. */
-const GRACE_SECONDS = { ample: HANG_MS / 1_000, short: 8 };
+/** A save that is to be killed waits for the second. A child server lives for half of it, which must outlast each other save. */
+const GRACE_SECONDS = { ample: HANG_MS / 1_000, short: 14 };
 /** After so long a program goes on, although the mesh has not reported its last save. */
 const REPORT_MS_MAX = HANG_MS;
 const WAIT_MS_MAX = 3 * HANG_MS;
