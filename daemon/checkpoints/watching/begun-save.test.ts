@@ -42,7 +42,13 @@ it("takes it for a part of the save once two marks in a row agree", () => {
 });
 
 it("keeps the names of a save through one mark of something else", () => {
-  expect(findBeginning("step.json@9 model.pt@10 mark@11 best.pt@15 mark@16 step.json@29")).toBe("step.json");
+  expect(findBeginning("step.json@9 model.pt@10 mark@11 ema.pt@15 mark@16 step.json@29")).toBe("step.json");
+});
+
+it("learns no name from a mark after best.pt", () => {
+  const epoch = "last.pt@10 mark@11 history.json@12 best.pt@13 mark@14";
+  expect(findBeginning(`${epoch} last.pt@20 mark@21 history.json@22`)).toBeUndefined();
+  expect(findBeginning(`${epoch} last.pt@20`)).toBe("last.pt");
 });
 
 it("keeps the name of smaller weights, although a second save at once makes them seem to follow the mark", () => {

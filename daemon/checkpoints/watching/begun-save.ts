@@ -64,7 +64,7 @@ export class BegunSave {
   /** Of each name, the first weights that were written and deleted since, such as those of a save without a mark. */
   readonly #gone = new Map<string, Write>();
   /*
-   * One mark may mislead: a late scan sees only the last write of a step's file, and a mark after `best.pt` has none of the save's
+   * One mark may mislead: a late scan sees only the last write of a step's file, and a mark after other work has none of the save's
    * names. So the names of a save and those of the steps both outlast one mark that disagrees.
    */
   /** The names that were written again and again, the last time that they were written between two marks. */
@@ -192,7 +192,8 @@ export class BegunSave {
     this.#gone.clear();
     this.#hasGap = false;
     const stillThere = this.#last.lastPaths.filter((path) => this.#listing.has(path));
-    if (entries.length === 0) return this.#keep({ ...this.#last, declaredAt, lastPaths: stillThere });
+    if (entries.length === 0 || this.#areResults(entries))
+      return this.#keep({ ...this.#last, declaredAt, lastPaths: stillThere });
 
     const counted = countByName(entries);
     const earlier = this.#reviseEarlierNames(counted, others);
@@ -203,6 +204,13 @@ export class BegunSave {
     for (const [name, [, count, bytes]] of counted)
       names.set(name, [name, doubtful.has(name) ? 0 : count, bytes]);
     this.#keep({ declaredAt, names: [...names.values()], lastPaths: listLastPaths(entries) });
+  }
+
+  /** Whether the only weights among them are `best` or `final` ones, although the job's saves have others. */
+  #areResults(entries: readonly Scanned[]): boolean {
+    const weights = entries.filter(isWeights);
+    const hasSaves = this.#mainNames.values().some((name) => WEIGHTS.test(name) && !RESULT.test(name));
+    return hasSaves && weights.length > 0 && weights.every(({ path }) => RESULT.test(path));
   }
 
   /** Returns the names of earlier saves that stay, although the newest lacks them. @param others its writes that belong to no save */

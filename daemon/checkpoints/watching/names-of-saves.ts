@@ -103,15 +103,17 @@ export function countByName(entries: readonly Scanned[]): ReadonlyMap<string, Sa
   return names;
 }
 
-/** The names of the weights; without any, that of the largest files. However they are written, they are no logs. */
+/** The names of the weights; without any, those of the largest files and the largest table. However they are written, they are no logs. */
 export function listMainNames(names: readonly SaveName[]): readonly string[] {
   const allWeights = names.filter(([name]) => WEIGHTS.test(name));
   // A large file of an earlier save, such as a cache, must not hide the present weights.
   const sizeOf = ([, , bytes]: SaveName): number => bytes;
   const present = allWeights.filter(([, count]) => count > 0);
   const weights = [...new Set([...keepLarge(allWeights, sizeOf), ...keepLarge(present, sizeOf)])];
-  const main = weights.length > 0 ? weights : names.toSorted(([, , a], [, , b]) => b - a).slice(0, 1);
-  return main.map(([name]) => name);
+  if (weights.length > 0) return weights.map(([name]) => name);
+  const bySize = names.toSorted((a, b) => sizeOf(b) - sizeOf(a));
+  const main = [bySize.find(([, count]) => count > 0), bySize.find(([name]) => TABLE.test(name))];
+  return main.flatMap((one) => one?.[0] ?? []);
 }
 
 /** The names of all nodes of a gang, each with the most that a node has. */
