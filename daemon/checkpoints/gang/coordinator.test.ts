@@ -36,6 +36,36 @@ it.each([
   },
 );
 
+it.each([true, false])(
+  "a job crashes while its daemon restarts, and its mark is stored: %s",
+  async (isStored) => {
+    const save = { isBegun: false, begunPath: "", touch: "missed", missedCount: 0 };
+    const crashed = {
+      ranks: "killed",
+      savers: "killed",
+      ending: "failed",
+      markedAt: 1,
+      save,
+    } as NodeObservation;
+    const taken: unknown[] = [];
+    await coordinateSnapshots(
+      {
+        automatic: true,
+        observe: async () => [crashed],
+        snapshot: async (_, { isBetweenSaves }) => taken.push(isBetweenSaves) > 0,
+        isMarkStored: async () => isStored,
+        reportProblem: async () => undefined,
+        reportMarksOnNotice: async () => undefined,
+        silence: { answered() {} } as GangSilence,
+        endsAt: () => 0,
+        everyMs: 0,
+      },
+      new AbortController().signal,
+    );
+    expect(taken).toEqual([isStored]);
+  },
+);
+
 it("the last snapshot waits beyond the grace period for a node that was told to stop late", async () => {
   const lateNode = [saving, saving, saving];
   const taken: unknown[] = [];

@@ -29,6 +29,8 @@ export interface CoordinatorOptions {
   readonly observe: () => Promise<readonly NodeObservation[]>;
   /** Takes, replicates and commits a snapshot. False if the moment has passed. */
   readonly snapshot: (nodes: readonly NodeObservation[], decision: Snapshot) => Promise<boolean>;
+  /** Whether an earlier daemon has committed the snapshot of these mark files. */
+  readonly isMarkStored?: (nodes: readonly NodeObservation[]) => Promise<boolean>;
   readonly reportProblem: (problem: string) => Promise<unknown>;
   /** All ranks have ended, and the newest snapshot of their marks holds a save that they made after the order to stop. */
   readonly reportMarksOnNotice: () => Promise<void>;
@@ -54,6 +56,7 @@ export async function coordinateSnapshots(options: CoordinatorOptions, signal: A
   /** The present look has found ranks that still run. */
   let hasRanks = false;
   let hadNewMark = false;
+  let isFirstLook = true;
   const report = async (problem: string): Promise<void> => {
     isReported ||= await options.reportProblem(problem).then(
       () => true,
@@ -85,6 +88,8 @@ export async function coordinateSnapshots(options: CoordinatorOptions, signal: A
     const nodes = await options.observe();
     hasRanks = nodes.some(({ ranks }) => ranks === "running");
     options.silence.answered();
+    if (isFirstLook && (await options.isMarkStored?.(nodes))) marked = nodes;
+    isFirstLook = false;
     const [now, runningMs] = [performance.now(), options.runningMs?.() ?? Infinity];
     if (!hasChanged({ nodes, taken })) sameAt = now;
     // The wait for a mark's snapshot begins with the mark.

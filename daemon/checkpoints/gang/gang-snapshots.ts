@@ -144,6 +144,7 @@ export class GangSnapshots {
         observe: () => this.#observeAll(),
         snapshot: (nodes, decision) =>
           this.#snapshot(nodes, decision).finally(() => (this.#isCopying = false)),
+        isMarkStored: (nodes) => this.#isMarkStored(nodes),
         reportProblem: (problem) => reportCheckpoint(this.#mesh, entry, { problem }),
         reportMarksOnNotice: () => this.#reportMarksOnNotice(),
         silence: new GangSilence(this.#mesh, entry),
@@ -164,6 +165,16 @@ export class GangSnapshots {
       } catch (error) {
         if (!isLeaderless(error) || this.#own.endsAt === null || this.#signal.aborted) throw error;
       }
+  }
+
+  async #isMarkStored(nodes: readonly NodeObservation[]): Promise<boolean> {
+    const marks = nodes.flatMap(({ markedAt }) => markedAt || []);
+    if (marks.length === 0) return false;
+    const { steps } = await this.#report({});
+    const [{ number }, declaredAt] = [this.#own.entry.attempt, Math.floor(Math.min(...marks))];
+    const isOfMarks = (step: CheckpointRecord): boolean =>
+      step.declaredAt === declaredAt && step.at >= Math.max(...marks);
+    return steps.some((step) => step.attempt === number && isOfMarks(step));
   }
 
   /** The snapshot may have been taken before the nodes knew of the stop, so it is reported again. */

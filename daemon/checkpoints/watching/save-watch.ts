@@ -41,7 +41,7 @@ export class SaveWatch {
   #listing: Listing = new Map();
   #pids: readonly number[] = [];
   #markedAt = 0;
-  /** The newest touch has no snapshot yet. */
+  /** The newest touch has no snapshot yet. Of one that an earlier daemon has seen, the coordinator asks the leader. */
   #isTouchNew = false;
   /** The touches in a row before the newest that were missed. */
   #missedCount = 0;
@@ -81,10 +81,10 @@ export class SaveWatch {
     if (isNewTouch && this.#isTouchNew && this.#touch === "missed") this.#missedCount += 1;
     const changes = compareListings(this.#listing, listing);
     [this.#listing, this.#markedAt, this.#pids] = [listing, markedAt, pids];
-    this.#isTouchNew ||= isNewTouch;
     this.#begun.take(changes);
     this.#sinceTouch.take(changes, markedAt);
     if (markedAt > this.#begun.last.declaredAt) {
+      this.#isTouchNew = true;
       this.#begun.noteTouch(markedAt, this.#noteHeld());
       this.#remember();
     }
