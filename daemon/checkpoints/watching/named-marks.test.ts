@@ -93,6 +93,19 @@ it("a restored file marks only when it is written again", () => {
   expect(directory.play("last.pt 4")).toBe("last.pt");
 });
 
+it.each([
+  ["s2/last.pt", true],
+  ["last.pt", false],
+])("after a restored s1/last.pt, an attempt's first and smaller %s is short: %s", (path, isCut) => {
+  const directory = new Directory("**/last.pt");
+  directory.write("s1/last.pt", 1e6);
+  const marks = new NamedMarks("**/last.pt");
+  marks.take(new Map(directory.entries), directory.now, []);
+  directory.write(path, 1e5);
+  marks.take(new Map(directory.entries), directory.now, []);
+  expect(marks.observe().isShort).toBe(isCut);
+});
+
 it("a mark whose pause nobody saw does not take effect inside the next save", () => {
   const directory = new Directory("last.pt");
   directory.play("model.pt last.pt");

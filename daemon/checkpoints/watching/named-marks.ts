@@ -3,7 +3,15 @@ import { NO_SAVE_BYTES_MAX } from "../../../model/job/checkpoint.ts";
 import { formatRerun } from "../../../model/job/rerun-line.ts";
 import { shellWord } from "../../../model/text/shell-word.ts";
 import { shownPath } from "../../../transfer/manifest.ts";
-import { BYPRODUCT, mayBeSave, RESULT, TABLE, toSeries, WEIGHTS } from "../../../transfer/save-names.ts";
+import {
+  BYPRODUCT,
+  mayBeSave,
+  RESULT,
+  TABLE,
+  toSeries,
+  WEIGHTS,
+  withoutStep,
+} from "../../../transfer/save-names.ts";
 import { suggestMark } from "../../../transfer/suggest-mark.ts";
 import type { Scanned } from "../../artifacts/trees/scan-folder.ts";
 import { BetweenSaves } from "./between-saves.ts";
@@ -286,7 +294,10 @@ export class NamedMarks {
     const isAppended = (path: string): boolean => open.get(basename(path)) === "append";
     for (const series of this.#between.noteMark(this.#matchSeenAt, isAppended)) this.#order.forget(series);
     for (const path of this.#recent) if (this.#between.has(path)) this.#ignore(path);
-    this.#isShort = isShort(match.size, this.#match?.size ?? match.bytesBefore);
+    this.#isShort = isShort(
+      match.size,
+      this.#match?.size ?? match.bytesBefore ?? this.#findEarlier(match)?.size,
+    );
     const gapMs = match.ctimeMs - (this.#match?.ctimeMs ?? -Infinity);
     const mayBeSameSave = gapMs < QUIET_MS;
     if (!mayBeSameSave) this.#matchGapMs = gapMs;
@@ -301,6 +312,12 @@ export class NamedMarks {
     this.#quietMsNeeded = quietMsAfter(this.#savedBytes) * (savesNonstop ? SHORT_QUIET_MS / QUIET_MS : 1);
     this.#savedBytes = 0;
     for (const path of this.#edits.keys()) if (!this.isBusy(path)) this.#edits.delete(path);
+  }
+
+  /** The same file of the save before, such as the one that the attempt has resumed from. */
+  #findEarlier({ path }: Listed): Listed | undefined {
+    const named = this.#listing?.values().filter((one) => one.path !== path && this.#isNamed(one)) ?? [];
+    return sortByTime([...named].filter((one) => withoutStep(one.path) === withoutStep(path))).at(-1);
   }
 
   #noteLater(write: Write, isLog: boolean): void {
