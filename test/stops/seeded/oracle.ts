@@ -63,7 +63,8 @@ interface Instant {
  * - For rule 3, a save begins with its first entry that is no draft. No program loads a draft.
  * - Rule 2 leaves out a save that the next one follows within `TIME_TO_STORE_MS`, unless the mesh has reported it.
  * - A `best.pt` that is never finished counts as a begun save. Half of it would be a wrong result.
- * - A named file declares nothing if SIGKILL follows within that time, because nobody can tell whether it was finished.
+ * - A named file declares nothing if SIGKILL follows within that time, or a SIGTERM without a handler is already on its way.
+ *   Nobody can tell whether that file was finished.
  */
 export function findFault(history: History): Fault | undefined {
   let past: readonly Instant[] = [];
@@ -195,14 +196,15 @@ function listSaves(instants: readonly Instant[], isNamed: boolean): readonly Sav
     const find = (kind: Entry["kind"]) => findFirst((entry) => entry.kind === kind);
     const [whole, visible] = [find("save whole"), findFirst(makesFinalEntry)];
     const wholeAtMs = whole < 0 ? Infinity : dateSave(instants.slice(begin, whole).map(({ entry }) => entry));
-    const killedAtMs = (isNamed ? instants[find("die")]?.entry?.atMs : undefined) ?? Infinity;
+    const isKilled = (instants[find("die")]?.entry?.atMs ?? Infinity) - wholeAtMs < TIME_TO_STORE_MS;
+    const isTerminated = find("moment") >= 0 && find("moment") < whole && find("exit") < 0;
     return {
       begin,
       visible: visible < 0 ? Infinity : visible,
       whole: whole < 0 ? next : whole,
       wholeAtMs,
       nextAtMs: instants[next]?.entry?.atMs ?? Infinity,
-      isDeclared: find("save declared") >= 0 && killedAtMs - wholeAtMs >= TIME_TO_STORE_MS,
+      isDeclared: find("save declared") >= 0 && !(isNamed && (isKilled || isTerminated)),
     };
   });
 }
