@@ -3,6 +3,8 @@ import type { Listing } from "../../artifacts/trees/scan-folder.ts";
 import { BegunSave, UNKNOWN_SAVE } from "./begun-save.ts";
 import { compareListings } from "./listing-changes.ts";
 
+const SIZES: Record<string, number> = { "optimizer.pt": 12e9, "prompts.json": 5e4, "model.joblib": 2e5 };
+
 /** Each word is PATH@SECOND for a write that a scan sees, or mark@SECOND. Returns the file that has begun a save. */
 function findBeginning(script: string): string | undefined {
   const begun = new BegunSave(UNKNOWN_SAVE);
@@ -17,12 +19,12 @@ function findBeginning(script: string): string | undefined {
     }
     const before = listing;
     const times = { birthtimeMs: before.get(path)?.birthtimeMs ?? at, mtimeMs: at, ctimeMs: at, atimeMs: at };
-    const size = path.startsWith("optimizer") ? 12e9 : path.endsWith(".pt") ? 1e9 : 10;
+    const size = SIZES[path] ?? (path.endsWith(".pt") ? 1e9 : 10);
     const file = { path, kind: "file", mode: 0o644, size, ino: 1, nlink: 1, target: "", ...times } as const;
     listing = new Map([...before, [path, file]]);
     begun.take(compareListings(before, listing));
   }
-  return begun.findBeginning(() => false);
+  return begun.findBeginning((path) => path.endsWith(".csv"));
 }
 
 const FIRST_SAVE = "history.json@1 history.json@9 model.pt@10 mark@11 model.pt@12 mark@13";
@@ -43,6 +45,18 @@ it("takes it for a part of the save once two marks in a row agree", () => {
 
 it("keeps the names of a save through one mark of something else", () => {
   expect(findBeginning("step.json@9 model.pt@10 mark@11 ema.pt@15 mark@16 step.json@29")).toBe("step.json");
+});
+
+it.each([
+  ["prompts.json@1 rows.csv@2 rows.csv@9 cursor@10 mark@11", "rows.csv"],
+  ["rows.csv@9 model.joblib@10 mark@11", undefined],
+])("after %s, an appended row begins a save: %s", (script, path) => {
+  expect(findBeginning(`${script} rows.csv@12`)).toBe(path);
+});
+
+it("learns the names of a job that saves only its best weights, beside others that it has written once", () => {
+  const script = "embeddings.pt@1 best.pt@10 mark@11 best.pt@20 mark@21 best.pt@30 mark@31";
+  expect(findBeginning(`${script} best.pt@40`)).toBe("best.pt");
 });
 
 it("learns no name from a mark after best.pt", () => {

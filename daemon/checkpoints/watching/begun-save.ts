@@ -71,6 +71,8 @@ export class BegunSave {
   #stepNames: ReadonlySet<string> = new Set();
   /** The names of saves with which the mark before disagreed. */
   #doubtedNames: ReadonlySet<string> = new Set();
+  /** The mark before followed only `best` or `final` weights, and taught nothing. */
+  #wasResult = false;
 
   /** No daemon has seen some of those writes, so a file that was written all the time may seem to be written once. */
   #hasGap = false;
@@ -177,7 +179,7 @@ export class BegunSave {
     const isKnown = ({ entry }: Write): boolean => this.#names.has(toSaveName(entry.path));
     const trustsNames = this.#hasGap && writes.some((write) => isWeights(write.entry) && isKnown(write));
     const certain = trustsNames ? writes.filter(isKnown) : writes;
-    const { save, others, stepNames, certainFrom } = findSave(
+    const { save, others, stepNames, doubtful } = findSave(
       [...certain, ...this.#gone.values()],
       this.#last.declaredAt,
       this.#stepNames,
@@ -192,17 +194,16 @@ export class BegunSave {
     this.#gone.clear();
     this.#hasGap = false;
     const stillThere = this.#last.lastPaths.filter((path) => this.#listing.has(path));
-    if (entries.length === 0 || this.#areResults(entries))
+    this.#wasResult = !this.#wasResult && this.#areResults(entries);
+    if (entries.length === 0 || this.#wasResult)
       return this.#keep({ ...this.#last, declaredAt, lastPaths: stillThere });
 
     const counted = countByName(entries);
     const earlier = this.#reviseEarlierNames(counted, others);
     const names = new Map(earlier.map(([name, , bytes]): [string, SaveName] => [name, [name, 0, bytes]]));
-    const doubtful = new Set(
-      save.flatMap(({ entry, firstAt }) => (firstAt < certainFrom ? toSaveName(entry.path) : [])),
-    );
+    const uncertain = new Set(doubtful.map(({ entry }) => toSaveName(entry.path)));
     for (const [name, [, count, bytes]] of counted)
-      names.set(name, [name, doubtful.has(name) ? 0 : count, bytes]);
+      names.set(name, [name, uncertain.has(name) ? 0 : count, bytes]);
     this.#keep({ declaredAt, names: [...names.values()], lastPaths: listLastPaths(entries) });
   }
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { findSave, listMainNames } from "./names-of-saves.ts";
+import { findSave } from "./names-of-saves.ts";
 
 /** Each word is PATH@SECOND, or PATH@FIRST-LAST, since the mark before. `*.pt` files are large, `*.json` files tiny. */
 function listSave(script: string): string {
@@ -25,14 +25,6 @@ it.each([
   ["a history is written all the time", "history.json@300-599 model.pt@600", "model.pt"],
   ["so are answers", "a/1.json@300 a/2.json@599 model.pt@600", "model.pt"],
   ["some saves have no mark", "step.json@199-599 model.pt@200-600", "step.json model.pt"],
+  ["only the best is saved", "vocab.pkl@1 best.pt@600", "best.pt"],
   ["there are no weights", "a/1.json@1 done.json@600", "a/1.json done.json"],
 ])("if %s, the save among %s is %s", (_, script, save) => expect(listSave(script)).toBe(save));
-
-it("takes the rows of a job without weights for its work, also beside a larger file", () => {
-  const names = [
-    ["prompts.json", 1, 50_000],
-    ["answers.jsonl", 1, 500],
-    ["cursor", 1, 2],
-  ] as const;
-  expect(listMainNames(names)).toEqual(["prompts.json", "answers.jsonl"]);
-});

@@ -21,8 +21,8 @@ interface Split<W extends Write> {
   readonly others: readonly W[];
   /** The names of those others that these writes show to be written again and again. */
   readonly stepNames: readonly string[];
-  /** Of the save, only what was first written from then on is sure to come again. */
-  readonly certainFrom: number;
+  /** The writes of the save that came so early that the next one may lack them. */
+  readonly doubtful: readonly W[];
 }
 
 /** The path without its numbers, its hashes, and the prefix or ending of a draft. */
@@ -48,7 +48,10 @@ export function findSave<W extends Write>(
   knownStepNames: ReadonlySet<string> = new Set(),
 ): Split<W> {
   const isResult = ({ entry }: Write): boolean => RESULT.test(entry.path);
-  const hasOtherWeights = writes.some((write) => isWeights(write.entry) && !isResult(write));
+  const hasOtherWeights = keepLarge(
+    writes.filter(({ entry }) => isWeights(entry)),
+    ({ entry }) => entry.size,
+  ).some((write) => !isResult(write));
   const candidates = writes.filter(
     (write) => !BYPRODUCT.test(write.entry.path) && !(hasOtherWeights && isResult(write)),
   );
@@ -58,7 +61,14 @@ export function findSave<W extends Write>(
   const isEarly = (at: number, begunAt: number): boolean => at - since <= EARLY_SHARE * (begunAt - since);
   // Small ones that follow the mark before are something else, such as a loss curve.
   const weights = allWeights.filter((write) => large.has(write) || !isEarly(write.firstAt, largeAt));
-  if (weights.length === 0) return { save: candidates, others: [], stepNames: [], certainFrom: since };
+  if (weights.length === 0) {
+    const endedAt = candidates.reduce((at, { lastAt }) => Math.max(at, lastAt), since);
+    const late = new Set(
+      candidates.flatMap(({ entry, lastAt }) => (isEarly(lastAt, endedAt) ? [] : toSaveName(entry.path))),
+    );
+    const doubtful = candidates.filter(({ entry }) => late.size > 0 && !late.has(toSaveName(entry.path)));
+    return { save: candidates, others: [], stepNames: [], doubtful };
+  }
   // A program may create `step-7` long before it has gathered the weights.
   const folders = new Set(weights.map(({ entry }) => dirname(entry.path)).filter((path) => /\d$/.test(path)));
   const begunAt = findFirst([...weights, ...candidates.filter(({ entry }) => folders.has(entry.path))]);
@@ -75,7 +85,7 @@ export function findSave<W extends Write>(
     save: save.flatMap(([, alike]) => alike),
     others: [...step, ...other].flatMap(([, alike]) => alike),
     stepNames: step.map(([name]) => name),
-    certainFrom: begunAt - QUIET_MS,
+    doubtful: save.flatMap(([, alike]) => alike).filter(({ firstAt }) => firstAt < begunAt - QUIET_MS),
   };
 }
 
@@ -103,7 +113,7 @@ export function countByName(entries: readonly Scanned[]): ReadonlyMap<string, Sa
   return names;
 }
 
-/** The names of the weights; without any, those of the largest files and the largest table. However they are written, they are no logs. */
+/** The names of the weights; without any, that of the largest files that are sure to come again. However they are written, they are no logs. */
 export function listMainNames(names: readonly SaveName[]): readonly string[] {
   const allWeights = names.filter(([name]) => WEIGHTS.test(name));
   // A large file of an earlier save, such as a cache, must not hide the present weights.
@@ -111,9 +121,8 @@ export function listMainNames(names: readonly SaveName[]): readonly string[] {
   const present = allWeights.filter(([, count]) => count > 0);
   const weights = [...new Set([...keepLarge(allWeights, sizeOf), ...keepLarge(present, sizeOf)])];
   if (weights.length > 0) return weights.map(([name]) => name);
-  const bySize = names.toSorted((a, b) => sizeOf(b) - sizeOf(a));
-  const main = [bySize.find(([, count]) => count > 0), bySize.find(([name]) => TABLE.test(name))];
-  return main.flatMap((one) => one?.[0] ?? []);
+  const largest = names.toSorted((a, b) => sizeOf(b) - sizeOf(a)).find(([, count]) => count > 0);
+  return largest === undefined ? [] : [largest[0]];
 }
 
 /** The names of all nodes of a gang, each with the most that a node has. */
