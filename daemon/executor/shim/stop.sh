@@ -132,9 +132,9 @@ find_servers_and_bystanders() {
   read_open_files $(except "$helpers" $members)
   read_sockets $savers $helpers
   reachable=$(list_listeners 'tcp|unix')
-  # These say nothing of a role. libcuda listens on an abstract socket in each process, and multiprocessing below pymp-*
-  # in each that puts a tensor on a queue (multiprocessing/resource_sharer.py).
-  sockets=$(printf '%s\n' "$sockets" | grep -avE '^@|/pymp-')
+  # These say nothing of a role. libcuda listens in each process, and
+  # multiprocessing in each that puts a tensor on a queue (multiprocessing/resource_sharer.py).
+  sockets=$(printf '%s\n' "$sockets" | grep -avE '^@(cuda-uvmfd|listener)-|/pymp-')
   tcp_listeners=$(list_listeners tcp)
   unix_listeners=$(list_listeners unix)
   listeners=$tcp_listeners$unix_listeners

@@ -139,7 +139,7 @@ const RANK = `
 import os, signal, socket, sys, time
 port = socket.create_server(("127.0.0.1", 0))
 if "cuda" in sys.argv:
-    driver = socket.create_server(f"\\0uvmfd-{port.getsockname()[1]}", family=socket.AF_UNIX)
+    driver = socket.create_server(f"\\0cuda-uvmfd-{port.getsockname()[1]}", family=socket.AF_UNIX)
     inner = socket.socket(socket.AF_UNIX)
     inner.connect(driver.getsockname())
 if "queue" in sys.argv:
