@@ -670,7 +670,11 @@ export class CheckpointDirectory {
     directory: "pinned" | "running",
   ): Chosen | null {
     const isLog = (path: string): boolean => this.#isLog(path) || !mayBeSave(path);
-    const [{ markedAt }, { activeAt }, { touch }] = [this.#scan, this.#detector, this.#watch.observe()];
+    const [{ markedAt }, { activeAt }, { touch, isBegun }] = [
+      this.#scan,
+      this.#detector,
+      this.#watch.observe(),
+    ];
     if (touch === "missed") throw new FileChanged(this.#watch.changedPath ?? "");
     const all = this.#sort(listing);
     const entries = touch === "changed" ? all : finishedAtMark(all, markedAt, isLog, wasThere);
@@ -684,7 +688,8 @@ export class CheckpointDirectory {
     if (hasMoved) return null;
     if (this.#scan.markedAt === markedAt) this.#watch.noteTouchTaken();
     const isLater = ({ path, ctimeMs }: Scanned): boolean => ctimeMs > markedAt && !isLog(path);
-    return { entries, isSaving: touch !== "changed" && again.values().some(isLater), keepsSave: false };
+    const mayBeSaving = touch !== "changed" && (isBegun || this.#watch.observe().isBegun);
+    return { entries, isSaving: mayBeSaving && again.values().some(isLater), keepsSave: false };
   }
 
   /** With the changes beside the directory, by their newest scan. */

@@ -74,6 +74,10 @@ it("takes a step's file for the save of a later phase without weights", () => {
   expect(findBeginning(`${FIRST_SAVE} history.json@20 mark@21 history.json@22`)).toBe("history.json");
 });
 
+it("takes a file for no part of the save that is opened in the mark's tick, and written after it", () => {
+  expect(findBeginning("model.pt@10 answer.json@11 answer.json@12 mark@11")).toBeUndefined();
+});
+
 it("counts a step's file that has the time stamp of the mark", () => {
   const script = "a-1.json@1 model.pt@10 a-2.json@11 mark@11 a-3.json@19 model.pt@20 mark@21 a-4.json@22";
   expect(findBeginning(script)).toBeUndefined();

@@ -173,8 +173,10 @@ export class BegunSave {
   #learn(endedAt: number, declaredAt: number, isHeld: (path: string) => boolean): void {
     const writes = [...this.#written].flatMap(([path, firstAt]) => {
       const entry = this.#listing.get(path);
-      const isKept = entry && isBeforeMark(entry, firstAt, endedAt) && !isHeld(path);
-      return isKept ? { entry, firstAt, lastAt: Math.max(firstAt, findLastWrite(entry)) } : [];
+      if (entry === undefined || isHeld(path)) return [];
+      const lastAt = Math.max(firstAt, findLastWrite(entry));
+      // In the tick of the mark, only the last write tells on which side of it a file is.
+      return firstAt < endedAt || isBeforeMark(entry, lastAt, endedAt) ? { entry, firstAt, lastAt } : [];
     });
     const isKnown = ({ entry }: Write): boolean => this.#names.has(toSaveName(entry.path));
     const trustsNames = this.#hasGap && writes.some((write) => isWeights(write.entry) && isKnown(write));

@@ -154,6 +154,17 @@ it("takes the whole directory at a touch after which older files have changed", 
   expect(gang.files(0)).toEqual({ "step.json": "1", "model-2.pt": "weights", "history.json": "2" });
 });
 
+it("keeps the marked save of ranks with a file each, although other files have followed it", () => {
+  using gang = new TestGang(2);
+  for (const node of [0, 1]) {
+    gang.write(node, `model-${node}.pt`, "weights");
+    gang.mark(node);
+    gang.awaitTick();
+    gang.write(node, "answers/1.json", "a");
+  }
+  expect(gang.pass(0)).toBe(true);
+});
+
 it("leaves out the next save only if no status file has changed since the touch", () => {
   using gang = afterFirstSave();
   gang.write(0, "cursor", "0");
