@@ -37,9 +37,9 @@ it.each([
 );
 
 it.each([true, false])(
-  "a gang crashes while its daemons restart, and its first node's mark is stored: %s",
+  "a job crashes while its daemon restarts, and its mark is stored: %s",
   async (isStored) => {
-    const save = { isBegun: false, begunPath: "", touch: "changed", missedCount: 0 };
+    const save = { isBegun: false, begunPath: "", touch: "missed", missedCount: 0 };
     const crashed = {
       ranks: "killed",
       savers: "killed",
@@ -51,7 +51,7 @@ it.each([true, false])(
     await coordinateSnapshots(
       {
         automatic: true,
-        observe: async () => [crashed, { ...crashed, markedAt: 0 }],
+        observe: async () => [crashed],
         snapshot: async (_, { isBetweenSaves }) => taken.push(isBetweenSaves) > 0,
         isMarkStored: async () => isStored,
         reportProblem: async () => undefined,

@@ -173,7 +173,7 @@ export class GangSnapshots {
     const { steps } = await this.#report({});
     const [{ number }, declaredAt] = [this.#own.entry.attempt, Math.floor(Math.min(...marks))];
     const isOfMarks = (step: CheckpointRecord): boolean =>
-      step.saveNames !== undefined && step.declaredAt === declaredAt && step.at >= Math.max(...marks);
+      step.declaredAt === declaredAt && step.at >= Math.max(...marks);
     return steps.some((step) => step.attempt === number && isOfMarks(step));
   }
 
