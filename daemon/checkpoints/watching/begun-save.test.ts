@@ -59,8 +59,8 @@ it("learns the names of a job that saves only its best weights, beside others th
   expect(findBeginning(`${script} best.pt@40`)).toBe("best.pt");
 });
 
-it("learns no name from a mark after best.pt", () => {
-  const epoch = "last.pt@10 mark@11 history.json@12 best.pt@13 mark@14";
+it("learns no name from marks after best.pt", () => {
+  const epoch = "last.pt@10 mark@11 history.json@12 best.pt@13 mark@14 history.json@15 best.pt@16 mark@17";
   expect(findBeginning(`${epoch} last.pt@20 mark@21 history.json@22`)).toBeUndefined();
   expect(findBeginning(`${epoch} last.pt@20`)).toBe("last.pt");
 });

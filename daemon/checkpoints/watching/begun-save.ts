@@ -71,8 +71,6 @@ export class BegunSave {
   #stepNames: ReadonlySet<string> = new Set();
   /** The names of saves with which the mark before disagreed. */
   #doubtedNames: ReadonlySet<string> = new Set();
-  /** The mark before followed only `best` or `final` weights, and taught nothing. */
-  #wasResult = false;
 
   /** No daemon has seen some of those writes, so a file that was written all the time may seem to be written once. */
   #hasGap = false;
@@ -196,8 +194,7 @@ export class BegunSave {
     this.#gone.clear();
     this.#hasGap = false;
     const stillThere = this.#last.lastPaths.filter((path) => this.#listing.has(path));
-    this.#wasResult = !this.#wasResult && this.#areResults(entries);
-    if (entries.length === 0 || this.#wasResult)
+    if (entries.length === 0 || this.#areResults(entries))
       return this.#keep({ ...this.#last, declaredAt, lastPaths: stillThere });
 
     const counted = countByName(entries);

@@ -25,6 +25,7 @@ it.each([
   ["a history is written all the time", "history.json@300-599 model.pt@600", "model.pt"],
   ["so are answers", "a/1.json@300 a/2.json@599 model.pt@600", "model.pt"],
   ["some saves have no mark", "step.json@199-599 model.pt@200-600", "step.json model.pt"],
+  ["a larger best model follows each mark", "best.pt@5 adapter.bin@600", "adapter.bin"],
   ["only the best is saved", "vocab.pkl@1 best.pt@600", "best.pt"],
   ["there are no weights", "a/1.json@1 done.json@600", "a/1.json done.json"],
 ])("if %s, the save among %s is %s", (_, script, save) => expect(listSave(script)).toBe(save));

@@ -48,17 +48,19 @@ export function findSave<W extends Write>(
   knownStepNames: ReadonlySet<string> = new Set(),
 ): Split<W> {
   const isResult = ({ entry }: Write): boolean => RESULT.test(entry.path);
-  const hasOtherWeights = keepLarge(
-    writes.filter(({ entry }) => isWeights(entry)),
-    ({ entry }) => entry.size,
-  ).some((write) => !isResult(write));
+  const isEarly = (at: number, begunAt: number): boolean => at - since <= EARLY_SHARE * (begunAt - since);
+  const written = writes.filter(({ entry }) => isWeights(entry));
+  const resultsAt = findFirst(written.filter(isResult));
+  // Weights from long before the best ones, such as a vocabulary, are no sign of another kind of save.
+  const hasOtherWeights = written.some(
+    (write) => !isResult(write) && (resultsAt === Infinity || !isEarly(write.lastAt, resultsAt)),
+  );
   const candidates = writes.filter(
     (write) => !BYPRODUCT.test(write.entry.path) && !(hasOtherWeights && isResult(write)),
   );
   const allWeights = candidates.filter(({ entry }) => isWeights(entry));
   const large = new Set(keepLarge(allWeights, ({ entry }) => entry.size));
   const largeAt = findFirst([...large]);
-  const isEarly = (at: number, begunAt: number): boolean => at - since <= EARLY_SHARE * (begunAt - since);
   // Small ones that follow the mark before are something else, such as a loss curve.
   const weights = allWeights.filter((write) => large.has(write) || !isEarly(write.firstAt, largeAt));
   if (weights.length === 0) {
