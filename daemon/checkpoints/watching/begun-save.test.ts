@@ -55,11 +55,15 @@ it.each([
 });
 
 it("learns the names of a job that saves only its best weights, beside others that it has written once", () => {
-  const script = "embeddings.pt@1 best.pt@10 mark@11 best.pt@20 mark@21 best.pt@30 mark@31";
-  expect(findBeginning(`${script} best.pt@40`)).toBe("best.pt");
+  for (const first of ["embeddings.pt@1", "embeddings.pt@8"])
+    expect(findBeginning(`${first} best.pt@10 mark@11 best.pt@20 mark@21 best.pt@30`)).toBe("best.pt");
 });
 
-it("learns no name from marks after best.pt", () => {
+it("takes best.pt for the save beside a tiny pickle", () => {
+  expect(findBeginning("best.pt@10 state.pkl@10.5 mark@11 best.pt@20")).toBe("best.pt");
+});
+
+it("learns no other name from marks after best.pt", () => {
   const epoch = "last.pt@10 mark@11 history.json@12 best.pt@13 mark@14 history.json@15 best.pt@16 mark@17";
   expect(findBeginning(`${epoch} last.pt@20 mark@21 history.json@22`)).toBeUndefined();
   expect(findBeginning(`${epoch} last.pt@20`)).toBe("last.pt");

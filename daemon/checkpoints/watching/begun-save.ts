@@ -194,8 +194,14 @@ export class BegunSave {
     this.#gone.clear();
     this.#hasGap = false;
     const stillThere = this.#last.lastPaths.filter((path) => this.#listing.has(path));
-    if (entries.length === 0 || this.#areResults(entries))
-      return this.#keep({ ...this.#last, declaredAt, lastPaths: stillThere });
+    if (entries.length === 0 || this.#areResults(entries)) {
+      const results = countByName(entries.filter(({ path }) => RESULT.test(path))).values();
+      const more = results.flatMap(([name, , bytes]): SaveName[] =>
+        this.#names.has(name) ? [] : [[name, 0, bytes]],
+      );
+      const names = this.#last.names && [...this.#last.names, ...more];
+      return this.#keep({ declaredAt, names, lastPaths: stillThere });
+    }
 
     const counted = countByName(entries);
     const earlier = this.#reviseEarlierNames(counted, others);

@@ -405,7 +405,7 @@ function dateWrite(
 }
 
 /** A new folder is as old as its oldest entry. Its own ctime is that of the newest. */
-function sortByTime(writes: readonly Write[]): readonly Write[] {
+function sortByTime<T extends Listed>(writes: readonly T[]): readonly T[] {
   const times = new Map(writes.map(({ path, ctimeMs }) => [path, ctimeMs]));
   for (const { path, ctimeMs } of writes)
     for (let folder = dirname(path); times.has(folder); folder = dirname(folder))
