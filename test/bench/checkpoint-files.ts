@@ -15,6 +15,8 @@ const SAVES = 5;
 const SAVE_BYTES = 2e6;
 const FILES_PER_FOLDER = 1_000;
 const WAIT_MS_MAX = 900_000;
+/** A declared save has the time stamp of its file, and the clock of a file system lags by up to so much. */
+const CLOCK_TICK_MS = 10;
 /** About so many runs of `find` fit between two listings. */
 const LISTING_EVERY_FINDS = 20;
 const REST_FINDS = 5 * LISTING_EVERY_FINDS;
@@ -91,7 +93,7 @@ async function measure(mesh: TestMesh, files: number, way: Way) {
     fs.writeFileSync(join(folder, `step-${step}.pt`), randomBytes(SAVE_BYTES));
     if (way === "mark file") fs.writeFileSync(join(attemptDir, "checkpointed"), String(step));
     for await (const { checkpoint } of mesh.client.watch(id, { signal: AbortSignal.timeout(WAIT_MS_MAX) }))
-      if ((checkpoint?.savedAtMs ?? 0) >= savedAtMs) break;
+      if ((checkpoint?.savedAtMs ?? 0) >= savedAtMs - CLOCK_TICK_MS) break;
     const daemonCpu = (ownTicks(pid) - ticksBefore) / TICKS_PER_SECOND;
     return { cpu: readCpu() - cpuBefore, daemonCpu, seconds: (Date.now() - savedAtMs) / 1_000 };
   };
