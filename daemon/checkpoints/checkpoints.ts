@@ -14,7 +14,6 @@ import type { CheckpointsOptions } from "./checkpoints-options.ts";
 import { findMarkedFile } from "./restoring/marked-file.ts";
 import { CheckpointRestore, findTree } from "./restoring/restore-checkpoint.ts";
 import { ReplicatedDirectories } from "./snapshots/replicated-directories.ts";
-import { SHORT_QUIET_MS } from "./watching/quiet-times.ts";
 
 /** SIGTERM waits no longer for a look at the directory. */
 const STOP_DELAY_MS_MAX = 500;
@@ -69,9 +68,7 @@ export class Checkpoints implements JobCheckpoints {
   }
 
   async settle(entry: AssignedEntry): Promise<void> {
-    const watched = this.replicated.find(entryKey(entry));
-    // Nobody knows when the job has last written to shared storage.
-    if (entry.spec.checkpoint !== undefined) await (watched?.settle() ?? sleep(SHORT_QUIET_MS));
+    await this.replicated.find(entryKey(entry))?.settle();
   }
 
   async finish(place: CheckpointLocation, onStored: () => void = () => undefined): Promise<void> {
