@@ -10,6 +10,8 @@ export interface Property {
   readonly kept?: "until removal" | "always";
   /** The names in a job file by which a pool may give it a default. An upload must not depend on it, unless the CLI asks the pool first. */
   readonly poolDefaults?: readonly string[];
+  /** In a job with components, only the main one has it. Sidecars inherit all else that is not in `componentProperties`. */
+  readonly mainOnly?: true;
 }
 
 /** One row for each property of a job. A printed job has them in this order, and so a pool applies its defaults. */
@@ -40,25 +42,25 @@ export const JOB_PROPERTIES = {
   nodeNames: { shown: "translated" },
   sameLabel: { shown: "as it is" },
   spot: { shown: "as it is", poolDefaults: ["spot"] },
-  prefersSpot: { shown: "translated" },
+  prefersSpot: { shown: "translated", mainOnly: true },
   spread: { shown: "as it is", poolDefaults: ["spread"] },
-  alternatives: { shown: { leftOut: "alternatives" } },
-  alternative: { shown: "never" },
-  moveUpAfterSeconds: { shown: { leftOut: "moveUpAfter" } },
-  hold: { shown: "as it is" },
-  begin: { shown: "translated" },
-  deadline: { shown: "translated" },
-  after: { shown: "translated" },
+  alternatives: { shown: { leftOut: "alternatives" }, mainOnly: true },
+  alternative: { shown: "never", mainOnly: true },
+  moveUpAfterSeconds: { shown: { leftOut: "moveUpAfter" }, mainOnly: true },
+  hold: { shown: "as it is", mainOnly: true },
+  begin: { shown: "translated", mainOnly: true },
+  deadline: { shown: "translated", mainOnly: true },
+  after: { shown: "translated", mainOnly: true },
   // Later jobs find their chain by these.
-  singleton: { shown: "as it is", kept: "until removal" },
-  orderOnly: { shown: "as it is", kept: "always" },
-  follows: { shown: "never", kept: "always" },
-  rerunOf: { shown: "never", kept: "always" },
+  singleton: { shown: "as it is", kept: "until removal", mainOnly: true },
+  orderOnly: { shown: "as it is", kept: "always", mainOnly: true },
+  follows: { shown: "never", kept: "always", mainOnly: true },
+  rerunOf: { shown: "never", kept: "always", mainOnly: true },
 
   // Its software and its account. Nodes ask which uploads of ended jobs they must still keep.
   code: { shown: { leftOut: "code" }, kept: "until removal" },
-  copiedFrom: { shown: "never", kept: "always" },
-  copied: { shown: "never", kept: "always" },
+  copiedFrom: { shown: "never", kept: "always", mainOnly: true },
+  copied: { shown: "never", kept: "always", mainOnly: true },
   git: { shown: "never" },
   pythonEnvironment: { shown: { leftOut: "pythonEnvironment" } },
   uploadedEnvironment: { shown: { leftOut: "pythonEnvironment" }, kept: "until removal" },
@@ -81,31 +83,31 @@ export const JOB_PROPERTIES = {
   sharedWorkingDirectory: { shown: "translated" },
   onOneMachine: { shown: "never" },
   data: { shown: "translated", kept: "until removal" },
-  items: { shown: { leftOut: "items" }, kept: "until removal" },
+  items: { shown: { leftOut: "items" }, kept: "until removal", mainOnly: true },
   inputsFrom: { shown: "translated", kept: "until removal" },
   volumes: { shown: { leftOut: "volumes" } },
   inputDirectories: { shown: "as it is" },
   outputDirectories: { shown: "translated" },
   stdOutErrPathPrefix: { shown: "as it is" },
-  outputs: { shown: "as it is", kept: "until removal", poolDefaults: ["outputs"] },
-  export: { shown: { leftOut: "export" }, kept: "until removal", poolDefaults: ["export"] },
+  outputs: { shown: "as it is", kept: "until removal", poolDefaults: ["outputs"], mainOnly: true },
+  export: { shown: { leftOut: "export" }, kept: "until removal", poolDefaults: ["export"], mainOnly: true },
 
   // Checkpoints and restarts
-  checkpoint: { shown: "translated" },
-  keepsCopy: { shown: "never" },
+  checkpoint: { shown: "translated", mainOnly: true },
+  keepsCopy: { shown: "never", mainOnly: true },
   // A chain passes on the saves that a resumed checkpoint has left out.
-  checkpointExclude: { shown: "as it is", kept: "until removal" },
-  checkpointMark: { shown: "as it is" },
-  resumeArgs: { shown: "as it is" },
-  resumes: { shown: { leftOut: "resumeFrom" } },
-  resumeBucket: { shown: { leftOut: "resumeFrom" } },
+  checkpointExclude: { shown: "as it is", kept: "until removal", mainOnly: true },
+  checkpointMark: { shown: "as it is", mainOnly: true },
+  resumeArgs: { shown: "as it is", mainOnly: true },
+  resumes: { shown: { leftOut: "resumeFrom" }, mainOnly: true },
+  resumeBucket: { shown: { leftOut: "resumeFrom" }, mainOnly: true },
   maxRetries: { shown: "translated", kept: "always", poolDefaults: ["maxRetries"] },
   retryOn: { shown: "translated" },
-  maxFailures: { shown: "as it is", kept: "always" },
-  countsFailedItems: { shown: "never", kept: "always" },
+  maxFailures: { shown: "as it is", kept: "always", mainOnly: true },
+  countsFailedItems: { shown: "never", kept: "always", mainOnly: true },
   stopGrace: { shown: "as it is", poolDefaults: ["stopGrace"] },
-  onPreempt: { shown: "as it is" },
-  savesOnNotice: { shown: "as it is" },
+  onPreempt: { shown: "as it is", mainOnly: true },
+  savesOnNotice: { shown: "as it is", mainOnly: true },
   onTimeLimit: { shown: "as it is", poolDefaults: ["onTimeLimit"] },
   hangAfterSeconds: { shown: "translated", poolDefaults: ["hangAfter"] },
   onHang: { shown: "as it is", poolDefaults: ["onHang"] },
@@ -114,9 +116,11 @@ export const JOB_PROPERTIES = {
   nodeTimeout: { shown: "as it is", poolDefaults: ["nodeTimeout"] },
 
   // Where it comes from
-  member: { shown: { leftOut: "array" }, kept: "always" },
-  trial: { shown: { leftOut: "sweep" }, kept: "always" },
+  member: { shown: { leftOut: "array" }, kept: "always", mainOnly: true },
+  trial: { shown: { leftOut: "sweep" }, kept: "always", mainOnly: true },
   fromPool: { shown: "never" },
+  component: { shown: "never", kept: "always" },
+  sidecars: { shown: { leftOut: "components" }, mainOnly: true },
 } as const satisfies Record<keyof JobSpec, Property>;
 
 type Rows = typeof JOB_PROPERTIES;

@@ -246,8 +246,8 @@ export const alternative = z.object({
   toolkit,
 });
 
-/** A job as the parser of job files has normalised it: every default filled in, every number checked. */
-export const jobSpec = z.object({
+/** All of a job but its components. */
+const oneProgram = z.object({
   name,
   workspace: name,
   experiment: name,
@@ -428,4 +428,39 @@ export const jobSpec = z.object({
   member: arrayMember.exactOptional(),
   /** Which trial of a sweep the job is; absent for all other jobs. */
   trial: trial.exactOptional(),
+});
+
+/** Everything in which the components of one job may differ. */
+export const componentProperties = oneProgram
+  .pick({
+    container: true,
+    setup: true,
+    failFast: true,
+    detectBash: true,
+    preparation: true,
+    environment: true,
+    secrets: true,
+    pythonEnvironment: true,
+    uploadedEnvironment: true,
+    hangAfterSeconds: true,
+    onHang: true,
+    ready: true,
+    readyTimeout: true,
+  })
+  .extend(alternative.omit({ hold: true }).shape);
+
+/** A job as the parser of job files has normalised it: every default filled in, every number checked. */
+export const jobSpec = oneProgram.extend({
+  /** Which component of its job this is; absent in a job without components. See `components.ts`. */
+  component: z
+    .object({
+      name,
+      /** The number of the whole job; absent in its main component. */
+      main: jobNumber.exactOptional(),
+      /** An earlier component is in the same pool, where the whole counts as one job. */
+      sharesPool: z.literal(true).exactOptional(),
+    })
+    .exactOptional(),
+  /** Only in the main component: the others, in the order of the file. */
+  sidecars: listOf(componentProperties.extend({ name })).exactOptional(),
 });
