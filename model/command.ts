@@ -380,6 +380,8 @@ export interface PlaceGang {
   readonly alternative?: number;
   readonly parts: readonly PlannedPart[];
   readonly launch: LaunchChoice;
+  /** The same for each of the job's sidecars, in their order; absent for a job without components. */
+  readonly sidecars?: readonly Pick<PlaceGang, "parts" | "launch">[];
   /** Both as in `Attempt`. */
   readonly backfills?: readonly JobAttempt[];
   readonly isOnReturn?: true;
@@ -397,7 +399,7 @@ export interface Preempt {
   readonly victims: readonly PreemptedAttempt[];
   /** As in `PlaceGang`. */
   readonly alternative?: number;
-  /** One for each node of the gang. */
+  /** One for each node of the gang, and of each sidecar. */
   readonly room: readonly ReservedPart[];
   /** When the reservation is expected to be free (Unix ms), if the job waits until others end by themselves; else null. */
   readonly freeAt: number | null;
@@ -405,7 +407,7 @@ export interface Preempt {
   readonly backfills?: readonly JobAttempt[];
 }
 
-/** Every part is prepared: the ranks may start. */
+/** Every part is prepared: the ranks may start. A job with components takes one for its servers, and one for the others. */
 export interface StartGang {
   readonly kind: "startGang";
   readonly at: number;

@@ -20,7 +20,7 @@ import { addJoinToken, admitNode, initialiseMesh, revokeJoinToken } from "./appl
 import { confirmDead, expireNode, noteSilence, noteWait, registerNode } from "./apply/nodes.ts";
 import { forgetNode, removeNode } from "./apply/node-removal.ts";
 import { configureMesh, recoverMesh, setVote } from "./apply/voting.ts";
-import { placeGang, startGang } from "./apply/placement.ts";
+import { placeGang } from "./apply/placement.ts";
 import { preempt } from "./apply/preemption.ts";
 import { logIn, removePerson, setPerson } from "./apply/users.ts";
 import { moveNode } from "./apply/node-move.ts";
@@ -43,6 +43,7 @@ import { noteReadiness } from "./apply/readiness.ts";
 import { noteRungs } from "./apply/early-stopping.ts";
 import { noteCopies, prepareHolders } from "./artifacts/record-holders.ts";
 import { failForSpace, noteDiskSpace } from "./apply/disk-shortages.ts";
+import { startGang } from "./apply/start-gang.ts";
 
 /**
  * Applies the command committed at raft index `index`. Deterministic: equal states and equal commands give equal

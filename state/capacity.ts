@@ -23,12 +23,14 @@ export interface Allocation {
   readonly rendezvousPort: number | null;
   /** It holds nothing any more, but the node still works for the attempt. */
   readonly isReleased?: true;
+  /** For a sidecar, the number of the whole job. */
+  readonly main?: JobId;
 }
 
 /** An attempt, and what it takes of each of its nodes. The first part is the head. */
 export interface PlacedGang {
   readonly job: JobId;
-  readonly spec: Pick<JobSpec, "shape" | "priority">;
+  readonly spec: Pick<JobSpec, "shape" | "priority" | "component">;
   readonly attempt: number;
   readonly parts: readonly {
     readonly node: NodeId;
@@ -55,12 +57,19 @@ export function allocationsBy(gang: PlacedGang): readonly (readonly [NodeId, All
   const points = priorityPoints(spec.priority);
   const memoryMiB = memoryRequestedBy(spec.shape);
   const part = gpuPartOf(spec.shape);
+  const main = spec.component?.main;
   return gang.parts.map(({ node, gpus, slots, releasedAt }, index) => {
     if (releasedAt !== undefined) return [node, { job, attempt, points, ...RELEASED }];
     const wholeNode = spec.shape.kind === "wholeNode";
     const rendezvousPort = index === 0 ? gang.rendezvousPort : null;
-    return [node, { job, attempt, points, gpus, part, slots, memoryMiB, wholeNode, rendezvousPort }];
+    const allocation = { job, attempt, points, gpus, part, slots, memoryMiB, wholeNode, rendezvousPort };
+    return [node, main === undefined ? allocation : { ...allocation, main }];
   });
+}
+
+/** The job that must end for the allocation to become free. */
+export function wholeJobOf({ job, main }: Allocation): JobId {
+  return main ?? job;
 }
 
 /** The allocations of a node with one more, sorted by job. */

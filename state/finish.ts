@@ -44,6 +44,7 @@ import { withStopEvidence } from "./resume-test.ts";
 import { warnOfDroppedSave } from "./last-save.ts";
 import { countPreemption } from "./preemption-sums.ts";
 import { chargeVainPreemption, hasFailedToStart } from "./vain-preemptions.ts";
+import { stopTogether, type EndingJob } from "./stop-together.ts";
 
 /** A job keeps the details of at most this many past attempts. */
 export const HISTORY_LENGTH_MAX = 20;
@@ -74,18 +75,26 @@ export function terminating(state: ActiveState, attempt: Attempt, outcome: Outco
 
 /**
  * Writes the job's new state. If every part of a terminating attempt has stopped or is lost, the attempt ends here.
- * Only then are its resources free, because until then each of its nodes may still run one of its processes.
+ * Only then are its resources free, because until then each of its nodes may still run one of its processes. In a job with
+ * components, that holds for the parts of all of them.
  */
 export function settle(state: State, job: JobRecord, changed: ActiveState, at: number): void {
   const next = reviewAbsences(state, job, changed, at);
-  moveJob(state, { ...job, state: next });
-  if (next.kind !== "terminating" || !next.attempt.parts.every(isGone)) return;
+  if (next.kind !== "terminating") return moveJob(state, { ...job, state: next });
+  const [main, ...sidecars] = stopTogether(state, { ...job, state: next }, at);
+  if (![main, ...sidecars].every(({ state: { attempt } }) => attempt.parts.every(isGone))) return;
+  const ending = judgeEnd(main, at);
+  // The main component comes last, because other jobs follow its end.
+  for (const sidecar of sidecars)
+    conclude(state, sidecar, { ...judgeEnd(sidecar, at), outcome: ending.outcome }, at);
+  conclude(state, main, ending, at);
+}
 
-  charge(state, job, at);
-  const checked = withdrawUnprovenSave({ ...job, state: next });
-  const stopped = withStopEvidence(concludePreemption(checked), at);
+/** Decides what follows an attempt of which nothing is left. */
+function judgeEnd(job: EndingJob, at: number) {
+  const { state: next } = job;
+  const stopped = withStopEvidence(concludePreemption(withdrawUnprovenSave(job)), at);
   const ended = concludeChoice(stopped, next.attempt, next.outcome);
-  const nodes = next.attempt.parts.map((part) => part.node);
   const noRankBegan = next.attempt.parts.every(({ progress }) => "noRankBegan" in progress);
   const afterLaunch = noRankBegan ? vainLaunch(job, at, next.attempt, next.outcome) : null;
   const failed = afterLaunch === null ? partToBlame(job, next.attempt, next.outcome) : undefined;
@@ -100,6 +109,15 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
     fallback?.outcome ??
     stalledAtTimeLimit(job, next.attempt, next.outcome) ??
     withLoss(ended, next.outcome);
+  return { ended, noRankBegan, afterLaunch, failed, fallback, refusal, outcome };
+}
+
+/** Frees the attempt's resources, and adds it to the job's history. */
+function conclude(state: State, job: EndingJob, ending: ReturnType<typeof judgeEnd>, at: number): void {
+  const { ended, noRankBegan, afterLaunch, failed, fallback, refusal, outcome } = ending;
+  const { state: next } = job;
+  const nodes = next.attempt.parts.map((part) => part.node);
+  charge(state, job, at);
   if (outcome.kind === "succeed") learnFrom(state, job, nodes, at);
   if (failed && outcome.kind === "fail") noteFailure(state, failed.node, job.id);
   const { from } = next.attempt;

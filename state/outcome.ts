@@ -12,6 +12,7 @@ import { OVERDUE_EXIT_CODE } from "../model/job/time-limits.ts";
 import { INFRASTRUCTURE_EXIT_CODE, interrupted } from "./interruption.ts";
 import { isPassedOver } from "../model/job/declared-saves.ts";
 import { findNewerWeights, hasAdvanced, isProgress } from "./checkpoints.ts";
+import { inComponent } from "../model/job/components.ts";
 
 /** After this many refused preparations in a row the job fails, because no node seems able to prepare it. */
 export const REFUSALS_MAX = 3;
@@ -51,15 +52,24 @@ export function ownFailure(
   const failed = exits.find((exit) => exit.endedBy === "itself" && exit.code !== 0);
   if (failed === undefined) return null;
   const detail = failed.reason === null ? "" : `: ${failed.reason}`;
-  const reason = `${failed.command} on node ${node} exited with code ${failed.code}${detail}`;
-  if (job.failures >= job.spec.maxRetries) return { kind: "fail", exitCode: failed.code, reason };
-  return isTriedAgain(job.spec.retryOn, failed.code)
+  const reason = inComponent(
+    job,
+    `${failed.command} on node ${node} exited with code ${failed.code}${detail}`,
+  );
+  return afterFailure(job, node, failed.code, reason);
+}
+
+/** What follows an attempt that has failed by itself, on this node. */
+export function afterFailure(
+  job: JobRecord,
+  node: NodeId,
+  exitCode: number,
+  reason: string,
+): Extract<Outcome, { readonly reason: string }> {
+  if (job.failures >= job.spec.maxRetries) return { kind: "fail", exitCode, reason };
+  return isTriedAgain(job.spec.retryOn, exitCode)
     ? { kind: "retry", cause: { kind: "failure" }, reason, node }
-    : {
-        kind: "fail",
-        exitCode: failed.code,
-        reason: `${reason}; the job is not tried again after this code`,
-      };
+    : { kind: "fail", exitCode, reason: `${reason}; the job is not tried again after this code` };
 }
 
 function isTriedAgain(rule: ExitCodeRule, code: number): boolean {
@@ -81,12 +91,19 @@ export function partToBlame(job: JobRecord, { parts }: Attempt, outcome: Outcome
   });
 }
 
+/** As `partToBlame`, in any component of the job. A fault of a node may excuse that part's failure. */
+export function findCulprit(job: JobRecord, attempt: Attempt, outcome: Outcome): Part | undefined {
+  const { culprit } = attempt;
+  const isOfOther = "reason" in outcome && culprit?.reason === outcome.reason;
+  return isOfOther ? culprit.part : partToBlame(job, attempt, outcome);
+}
+
 /**
  * Excuses the failure of one part if a command of another part was fenced or lost its shim. Ranks crash when a peer is
  * killed, and their report often arrives first.
  */
 export function unlessPeerKilled(job: JobRecord, at: number, attempt: Attempt, outcome: Outcome): Outcome {
-  const blamed = partToBlame(job, attempt, outcome);
+  const blamed = findCulprit(job, attempt, outcome);
   if (blamed === undefined) return outcome;
   for (const { node, progress } of attempt.parts) {
     if (node === blamed.node || !("exits" in progress)) continue;

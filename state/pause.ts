@@ -5,7 +5,7 @@ import type { NodeRecord } from "../model/node/node.ts";
 import { NOTICE_FAULTS } from "../model/node/notice.ts";
 import { afterNodeLoss, interrupted } from "./interruption.ts";
 import { awaitsLastSave, lastSaveMs } from "./last-save.ts";
-import { partToBlame } from "./outcome.ts";
+import { findCulprit } from "./outcome.ts";
 import type { StateView } from "./state-view.ts";
 
 type Active = Extract<JobState, { readonly attempt: Attempt }>;
@@ -99,7 +99,7 @@ export function withoutWaits(view: StateView, job: JobRecord, current: Terminati
   const parts = attempt.parts.map(({ waitMs, ...part }): Part => {
     return waitMs === undefined ? part : { ...part, progress: { kind: "lost", reason: reasonOf(part) } };
   });
-  const hasFailed = partToBlame(job, attempt, outcome) !== undefined;
+  const hasFailed = findCulprit(job, attempt, outcome) !== undefined;
   return {
     ...current,
     attempt: { ...attempt, parts },
@@ -111,7 +111,7 @@ export function withoutWaits(view: StateView, job: JobRecord, current: Terminati
 function excused(job: JobRecord, current: Terminating, at: number): Terminating {
   const { attempt, outcome } = current;
   const isRecent = at <= (attempt.absences?.excusedUntil ?? 0) && attempt.onNodeLost !== "fail";
-  if (!isRecent || !("reason" in outcome) || partToBlame(job, attempt, outcome) === undefined) return current;
+  if (!isRecent || !("reason" in outcome) || findCulprit(job, attempt, outcome) === undefined) return current;
   return { ...current, outcome: interrupted(job, at, `a node had been out of touch when ${outcome.reason}`) };
 }
 

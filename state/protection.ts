@@ -18,6 +18,7 @@ import { describeProblem } from "./checkpoint-warnings.ts";
 import { stopCostMs, isPreemptible, isPreemptibleBy, ranUntil } from "./preemption.ts";
 import { letsSmallerGo } from "./queue-order.ts";
 import type { StateView } from "./state-view.ts";
+import { isSidecar, mainId } from "../model/job/components.ts";
 
 /** Why a job may not be preempted. */
 export interface Protection {
@@ -56,6 +57,7 @@ export function whyProtected(
   now: number,
 ): Protection | null {
   if (needsServer(job, victim.id)) return { why: "is its server" };
+  if (isSidecar(victim)) return { why: "is preempted only with its whole job" };
   if (rule === "priority") return isPreemptibleBy(victim, job) ? null : { why: "is as urgent" };
   if (rule === "backfill") return whyNotReclaimed(victim, job, now);
   const never = whyNeverPreempted(victim, now);
@@ -91,7 +93,7 @@ export function isLongRunner(job: JobRecord): boolean {
   const { state, spec } = job;
   if (state.kind !== "running" || spec.maxRunSeconds !== undefined || spec.deadline !== undefined)
     return false;
-  return isPreemptible(job) && saysItResumes(job);
+  return isPreemptible(job) && saysItResumes(job) && spec.component === undefined;
 }
 
 /** From when (Unix ms) the queued job may preempt its equals, other than backfill. */
@@ -102,7 +104,7 @@ export function preemptsFrom({ queuedFrom }: JobRecord): number {
 /** Whether the job runs on GPUs that were reserved for the waiting one, and is preempted when that one can start. */
 export function backfillsFor(job: JobRecord, waiting: JobRecord): boolean {
   const hosts = activeAttempt(job)?.backfills ?? [];
-  return hosts.some((host) => host.job === waiting.id && host.attempt === waiting.attempts);
+  return hosts.some((host) => host.job === mainId(waiting) && host.attempt === waiting.attempts);
 }
 
 /**
@@ -192,6 +194,7 @@ function whyNotFor(victim: JobRecord, job: JobRecord, rule: PreemptionRule): str
   if (stopCostMs(victim) > (job.spec.maxRunSeconds ?? Infinity) * 1_000)
     return "needs longer to save and start again than this job may run";
   if (rule === "fairShare" && victim.submittedBy === job.submittedBy) return "belongs to the same user";
+  if (rule === "consolidation" && victim.spec.component !== undefined) return "has components";
   return rule === "consolidation" && gpusNeeded(victim.spec) >= gpusNeeded(job.spec) ? "is as wide" : null;
 }
 

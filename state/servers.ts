@@ -37,14 +37,17 @@ export function locateServers(view: StateView, spec: JobSpec): Pick<Attempt, "ad
 
 /**
  * The field `serverPort` of an attempt that is placed now. It avoids the ports of its first node's other servers, and those that a
- * job still calls: that job would reach another user's model.
+ * job still calls: that job would reach another user's model. Each component has a port, so that all have an address.
+ *
+ * @param ofComponents the ports of the job's earlier components
  */
 export function chooseServerPort(
   view: StateView,
   spec: JobSpec,
   placed: Pick<Attempt, "launch" | "parts">,
+  ofComponents: readonly number[],
 ): Pick<Attempt, "serverPort"> {
-  if (spec.ready === undefined) return {};
+  if ((spec.ready ?? spec.component) === undefined) return {};
   const taken = new Set(
     Array.from(view.activeJobs()).flatMap((job) => {
       const attempt = activeAttempt(job);
@@ -54,7 +57,7 @@ export function chooseServerPort(
     }),
   );
   let port = serverPort(placed);
-  while (taken.has(port)) port++;
+  while (taken.has(port) || ofComponents.includes(port)) port++;
   return port === serverPort(placed) ? {} : { serverPort: port };
 }
 

@@ -40,6 +40,8 @@ import { afterGiving, freeCapacityOf, type FreeCapacity } from "./planning/free-
 import { ANSWERS_MAX, type Answer, type Mesh, type PoolSize } from "./state-view.ts";
 import type { RecordKey, StateView } from "./state-view.ts";
 import { FileRecords } from "./files/file-records.ts";
+import { followMain } from "./components.ts";
+import { isSidecar } from "../model/job/components.ts";
 
 /**
  * An empty state, before the first command. `onChange` gets the key of each record that is written or removed, before
@@ -392,7 +394,9 @@ export class State implements StateView {
 
   /** The record replaces the one on the disk, so it must be whole. */
   putJob(job: JobRecord): void {
+    const before = this.#jobs.get(job.id);
     this.restoreJob(job);
+    if (job.spec.sidecars) for (const sidecar of followMain(this, before, job)) this.restoreJob(sidecar);
   }
 
   /** Only for `restoreRecord`, whose job is on the disk already. */
@@ -410,7 +414,7 @@ export class State implements StateView {
     this.#arrayIndex.move(before, job);
     // A job leaves these indexes when it ends, and is still whole then.
     if (isWholeJob(job)) this.#noteTimes(job, job.state.kind === "queued");
-    this.#names.put(before, job, isLive(job));
+    this.#names.put(before, job, isLive(job) && !isSidecar(job));
     this.#trials.move(before, job);
     this.#usage.move(before, job);
     this.durations.move(before, job);

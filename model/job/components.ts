@@ -75,6 +75,11 @@ export function nameComponent(job: Numbered): string {
   return component === undefined ? String(job.id) : `${mainId(job)}+${component.name}`;
 }
 
+/** Says which component a reason is about. */
+export function inComponent({ spec: { component } }: Pick<Numbered, "spec">, reason: string): string {
+  return component === undefined ? reason : `component ${component.name}: ${reason}`;
+}
+
 /** A limit on running jobs counts a job once in each of its pools. */
 export function countsAsJob({ component }: Pick<JobSpec, "component">): boolean {
   return component?.sharesPool === undefined;

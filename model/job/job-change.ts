@@ -31,7 +31,7 @@ export interface JobUpdate {
   /** Null for no limit. */
   readonly maxRunSeconds?: number | null;
   readonly name?: string;
-  /** For all alternatives. */
+  /** For all alternatives and components. */
   readonly pool?: PoolId;
   readonly begin?: number;
   /** Each replaces the variable or secret of its name. */
@@ -62,6 +62,7 @@ export function updatedSpec(spec: JobSpec, update: JobUpdate = {}): JobSpec {
     }),
   };
   const alternatives = spec.alternatives?.map((one) => ({ ...one, pool: update.pool ?? one.pool }));
+  const sidecars = spec.sidecars?.map((one) => ({ ...one, pool: update.pool ?? one.pool }));
   const fromPool = given(spec.fromPool, (taken) =>
     defined({
       ...taken,
@@ -69,7 +70,10 @@ export function updatedSpec(spec: JobSpec, update: JobUpdate = {}): JobSpec {
       ...(update.priority !== undefined && { priority: undefined }),
     }),
   );
-  return { ...updated, ...defined({ maxRunSeconds: maxRunSeconds ?? undefined, alternatives, fromPool }) };
+  return {
+    ...updated,
+    ...defined({ maxRunSeconds: maxRunSeconds ?? undefined, alternatives, sidecars, fromPool }),
+  };
 }
 
 function changeVariables(
@@ -102,6 +106,8 @@ export interface Requeue {
   /** Holds the requeued jobs in the same step. */
   readonly hold?: true;
   readonly ended?: EndedDetails;
+  /** The same for its sidecars, in their order. */
+  readonly sidecars?: readonly EndedDetails[];
 }
 
 /** @param job with all details; undefined for an array or a sweep */

@@ -194,6 +194,8 @@ export interface Attempt extends SentAttempt {
   readonly backfills?: readonly JobAttempt[];
   /** It has GPUs to which the victim of a short job is to return. */
   readonly isOnReturn?: true;
+  /** The part of another component whose own failure ends this attempt, with the reason that it gave. */
+  readonly culprit?: { readonly part: Part; readonly reason: string };
   /** Absent while none of its nodes has been away. */
   readonly absences?: Absences;
 }
@@ -292,6 +294,8 @@ export interface ReservedPart {
   readonly slots: number;
   /** Absent for none. */
   readonly memoryMiB?: number;
+  /** The sidecar that it is for; absent for the job itself. */
+  readonly sidecar?: JobId;
 }
 
 export type JobState =
@@ -332,6 +336,8 @@ export type JobState =
       readonly outcome: Outcome;
       /** The time that its processes have from SIGTERM to SIGKILL; absent if it follows from the outcome. */
       readonly graceMs?: number;
+      /** Only in a job with components: when their common grace period began (Unix ms). */
+      readonly since?: number;
     }
   | { readonly kind: "succeeded"; readonly endedAt: number }
   | {

@@ -42,10 +42,15 @@ export function needOf(
   return tookMs === null ? null : { runMs: tookMs, gpus, from: "history" };
 }
 
-/** See `Need.gpus`. */
-export function gpusNeeded({ nodeCount, shape }: Pick<JobSpec, "nodeCount" | "shape">): number {
+/** See `Need.gpus`. A job with components needs their sum. */
+export function gpusNeeded({
+  nodeCount,
+  shape,
+  sidecars,
+}: Pick<JobSpec, "nodeCount" | "shape" | "sidecars">): number {
   const each = shape.kind === "share" ? Math.max(shape.gpus, shape.slots / SLOTS_PER_GPU) : shape.gpusAtLeast;
-  return nodeCount * Math.max(each, 1 / SLOTS_PER_GPU);
+  const own = nodeCount * Math.max(each, 1 / SLOTS_PER_GPU);
+  return sidecars?.reduce((sum, sidecar) => sum + gpusNeeded(sidecar), own) ?? own;
 }
 
 /** GPU-ms. */

@@ -1,4 +1,4 @@
-import { WHOLE_GPU } from "../job/gpu-part.ts";
+import { WHOLE_GPU, thousandthsEach } from "../job/gpu-part.ts";
 import type { PoolId } from "../ids.ts";
 import type { JobRecord, JobSpec } from "../job/job.ts";
 
@@ -53,6 +53,24 @@ export function quotaKeysOf({ spec: { workspace, pool }, submittedBy: user }: As
 /** The quotas that hold for a job. */
 export function quotasOf(quotas: ReadonlyMap<string, Quota>, job: Asker): readonly Quota[] {
   return quotas.size === 0 ? [] : quotaKeysOf(job).flatMap((key) => quotas.get(key) ?? []);
+}
+
+/** A job, or one of its components, with the number of GPUs that it takes, or has a part of. */
+export interface Taking {
+  readonly job: Asker;
+  readonly gpus: number;
+}
+
+/** The thousandths of GPUs that the components of one job take together of each quota. */
+export function sumByQuota(
+  quotas: ReadonlyMap<string, Quota>,
+  takings: readonly Taking[],
+): ReadonlyMap<Quota, number> {
+  const sums = new Map<Quota, number>();
+  for (const { job, gpus } of takings)
+    for (const quota of quotasOf(quotas, job))
+      sums.set(quota, (sums.get(quota) ?? 0) + gpus * thousandthsEach(job.spec.shape));
+  return sums;
 }
 
 /** Whether one more job is within the quota. */

@@ -27,7 +27,7 @@ export function noteClockJump(state: State, { at, byMs, afterBoot }: NoteClockJu
       ...shift(job.state.attempt, "placedAt"),
       ...(absences && { absences: shift(absences, "pausedAt", "resumedAt", "excusedUntil") }),
     };
-    moveJob(state, { ...job, state: { ...shift(job.state, "startedAt", "savedAt"), attempt } });
+    moveJob(state, { ...job, state: { ...shift(job.state, "startedAt", "savedAt", "since"), attempt } });
   }
   for (const account of state.accounts.values())
     state.putAccount({ ...account, day: account.day + dayOf(at) - dayOf(at - byMs) });

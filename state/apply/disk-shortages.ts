@@ -13,6 +13,7 @@ import { APPLIED, stale } from "../refusal.ts";
 import type { StateView } from "../state-view.ts";
 import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
+import { listRecords } from "../components.ts";
 
 /** Doubled with each refusal by the same node that the job's history still has. */
 const RETRY_MS = 5_000;
@@ -89,7 +90,7 @@ export function failForSpace(state: State, { job: id, attempt, at }: FailForSpac
   if (
     job?.state.kind !== "queued" ||
     job.attempts !== attempt ||
-    !job.diskShortages?.some(({ isFinal }) => isFinal)
+    !listRecords(state, job).some(({ diskShortages }) => diskShortages?.some(({ isFinal }) => isFinal))
   )
     return stale(`job ${id} does not wait for disk space after attempt ${attempt}`);
   const reason = `too few nodes have the disk space for it; ${job.state.because}`;

@@ -7,6 +7,7 @@ import { isProgress } from "../checkpoints.ts";
 import { settle, terminating } from "../finish.ts";
 import { APPLIED, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
+import { inComponent, nameComponent } from "../../model/job/components.ts";
 
 export const HANGS_IN_A_ROW_MAX = 3;
 /** Ends a job that saves the same checkpoint before each hang. */
@@ -32,16 +33,17 @@ export function noteHang(state: State, command: NoteHang): ApplyResult {
   return APPLIED;
 }
 
-function afterHang({ id, spec }: JobRecord, { attempt, since, inARow, total }: Hang): Outcome {
-  const stacks = `for its stacks, see gpumesh job files ${id} --attempt ${attempt}`;
+function afterHang(job: JobRecord, { attempt, since, inARow, total }: Hang): Outcome {
+  const { spec } = job;
+  const stacks = `for its stacks, see gpumesh job files ${nameComponent(job)} --attempt ${attempt}`;
   const fail = (why: string): Outcome => ({
     kind: "fail",
     exitCode: OVERDUE_EXIT_CODE,
-    reason: `${why}; ${stacks}`,
+    reason: inComponent(job, `${why}; ${stacks}`),
   });
   const hung = `it hung at ${formatInstant(since)}`;
   if (spec.onHang === "fail") return fail(hung);
   if (inARow >= HANGS_IN_A_ROW_MAX) return fail(`it hung ${inARow} times with no checkpoint in between`);
   if (total >= HANGS_MAX) return fail(`it hung ${total} times`);
-  return { kind: "retry", cause: { kind: "hang" }, reason: `${hung}; ${stacks}` };
+  return { kind: "retry", cause: { kind: "hang" }, reason: inComponent(job, `${hung}; ${stacks}`) };
 }

@@ -12,12 +12,16 @@ import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
 import { requeue } from "./job-requeue.ts";
 import { updateJobs } from "./job-update.ts";
+import { whyNotWhole } from "../components.ts";
+import { isSidecar } from "../../model/job/components.ts";
 
 /** Changes all of the target, or nothing. */
 export function changeJob(state: State, command: ChangeJob): ApplyResult {
   return once(state, command.requestId, () => {
     const target = findTarget(state, command.job);
     if (target === null) return refused("not-found", `there is no job ${command.job}`);
+    const ofPart = whyNotWhole(state.jobs.get(command.job));
+    if (ofPart !== null) return refused("impossible", ofPart);
     const { change } = command;
     if (change.kind === "requeue") return requeue(state, command, target, change);
     if (target.jobs.length === 0 && (target.array ?? target.sweep) === undefined)
@@ -36,7 +40,7 @@ export function changeJob(state: State, command: ChangeJob): ApplyResult {
 /** Holds all unended work of the mesh. Earlier holds stay. */
 export function holdEverything(state: State, held: JobHold): void {
   for (const job of state.jobs.values())
-    if (isLive(job) && (job.held === undefined || job.held.by === REPORT_HOLD.by))
+    if (isLive(job) && !isSidecar(job) && (job.held === undefined || job.held.by === REPORT_HOLD.by))
       setJobHold(state, job, held);
   for (const array of [...state.arrays()].filter(hasWaitingTasks)) {
     const { holds = [], together } = array;

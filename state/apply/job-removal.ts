@@ -12,11 +12,12 @@ import { APPLIED, refused } from "../refusal.ts";
 import type { StateView } from "../state-view.ts";
 import { isOver } from "../sweep-outcome.ts";
 import type { State } from "../state.ts";
+import { listRecords, whyNotWhole } from "../components.ts";
 
 /**
  * Removes what only the files and the details of ended jobs needed. Their numbers, names and outcomes stay, and what
  * they have used goes into the sums of the day on which they ended. Tasks of an array, and trials of a sweep, are
- * named one by one.
+ * named one by one. Sidecars go with their job.
  */
 export function removeJobs(state: State, { requestId, jobs, at, by }: RemoveJobs): ApplyResult {
   return once(state, requestId, () => {
@@ -25,7 +26,10 @@ export function removeJobs(state: State, { requestId, jobs, at, by }: RemoveJobs
       const refusal = whyNotRemovable(state, id) ?? whyNeeded(needed, id);
       if (refusal !== null) return refusal;
     }
-    for (const id of jobs) remove(state, id, { at, by });
+    for (const id of jobs) {
+      const job = state.jobs.get(id);
+      for (const record of job ? listRecords(state, job) : [{ id }]) remove(state, record.id, { at, by });
+    }
     return APPLIED;
   });
 }
@@ -43,6 +47,8 @@ export function whyNotRemovable(
   if (sweep !== undefined)
     return isOver(view, sweep) ? null : stillRuns(`sweep ${id} has not ended`, `sweep stop ${id}`);
   if (job === undefined) return refused("not-found", `there is no job ${id}`);
+  const ofPart = whyNotWhole(job);
+  if (ofPart !== null) return refused("impossible", ofPart);
   return isTerminal(job.state) ? null : stillRuns(`job ${id} is ${job.state.kind}`, `job cancel ${id}`);
 }
 

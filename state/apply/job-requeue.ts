@@ -30,13 +30,14 @@ import { pinBestTrials } from "../sweep-outcome.ts";
 import { reopenJob } from "../transition.ts";
 import { unpinImage } from "./pin-image.ts";
 import { withDiskShortages } from "../../model/job/disk-shortage.ts";
+import { listRecords } from "../components.ts";
 
 /** Queues a running or ended job again under its number. Of an array or a sweep, it requeues the jobs that have nodes. */
 export function requeue(
   state: State,
   command: ChangeJob,
   target: Target,
-  { ended, hold }: Requeue,
+  { ended, sidecars: ofSidecars = [], hold }: Requeue,
 ): ApplyResult {
   const { job: id, at, by } = command;
   const withHold = (job: JobRecord): JobRecord =>
@@ -44,8 +45,11 @@ export function requeue(
   const single = state.job(id);
   if (single !== undefined && "endedAt" in single.state) {
     const job = withDetails(single, ended);
-    if (job === null) return stale(`job ${id} has just ended; try again`);
-    return reopen(state, command, withHold(job));
+    const [, ...summaries] = listRecords(state, single);
+    const sidecars = summaries.flatMap((one, nth) => withDetails(one, ofSidecars[nth]) ?? []);
+    if (job === null || sidecars.length < summaries.length)
+      return stale(`job ${id} has just ended; try again`);
+    return reopen(state, command, withHold(job), sidecars);
   }
   const active = target.jobs.filter(isRequeueable);
   if (active.length === 0) return refused("impossible", whyNothingRuns(state, command));
@@ -80,7 +84,12 @@ function whyNothingRuns(state: State, { job: id }: ChangeJob): string {
     : `job ${id} is being cancelled; requeue it once it has ended`;
 }
 
-function reopen(state: State, command: ChangeJob, job: JobRecord): ApplyResult {
+function reopen(
+  state: State,
+  command: ChangeJob,
+  job: JobRecord,
+  sidecars: readonly JobRecord[],
+): ApplyResult {
   const { at, by } = command;
   const { id, submittedBy } = job;
   if (by !== submittedBy && !isByOperator(state.mesh, command))
@@ -94,20 +103,20 @@ function reopen(state: State, command: ChangeJob, job: JobRecord): ApplyResult {
   const why = whyClosed(state, { ...job, spec }, at) ?? whyInUse(state, job);
   if (why !== null) return refuse(why);
   const mustWait = spec.checkpoint !== undefined && awaitsReports(state, job);
-  reopenJob(state, {
-    ...(mustWait && { held: REPORT_HOLD }),
-    ...unpinImage(state, untallyItems(state, withDiskShortages(job, []))),
-    spec: confineByName(state.mesh, specBy(spec), submittedBy),
-    state: {
-      kind: "queued",
-      since: at,
-      notBefore: null,
-      because: `requeued by ${by}`,
-      ...findWaits(state, { ...job, spec }),
-    },
+  const queued = { kind: "queued", since: at, notBefore: null, because: `requeued by ${by}` } as const;
+  const afresh = (one: JobRecord): JobRecord => ({
+    ...unpinImage(state, untallyItems(state, withDiskShortages(one, []))),
+    state: queued,
     failures: 0,
     refusals: 0,
     interruptions: 0,
+  });
+  for (const sidecar of sidecars) reopenJob(state, afresh(sidecar));
+  reopenJob(state, {
+    ...(mustWait && { held: REPORT_HOLD }),
+    ...afresh(job),
+    spec: confineByName(state.mesh, specBy(spec), submittedBy),
+    state: { ...queued, ...findWaits(state, { ...job, spec }) },
   });
   return APPLIED;
 }

@@ -122,6 +122,8 @@ function whyFixed(
       return `job ${server} cannot be renamed while job ${client.id} needs $${addressVariable(spec.name)}`;
   }
   const isOfContent = (env ?? secrets ?? unset ?? after) !== undefined;
+  if ((env ?? secrets ?? unset) !== undefined && jobs.some(({ spec }) => spec.sidecars !== undefined))
+    return `each component of job ${id} has its own variables, which cannot change; to replace the job: gpumesh job rerun ${id} --cancel --env NAME=VALUE`;
   if (isOfContent && state.sweeps.has(id))
     return `the variables and dependencies of sweep ${id} are in its file, and cannot change`;
   if (isOfContent && array === undefined && !jobs.some((job) => job.state.kind === "queued"))

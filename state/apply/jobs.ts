@@ -29,6 +29,7 @@ import type { State } from "../state.ts";
 import { pinBestTrials } from "../sweep-outcome.ts";
 import { enterJob, moveJob } from "../transition.ts";
 import { nameJob, whyNotNew } from "./resources.ts";
+import { whyNotWhole } from "../components.ts";
 
 /** One command may cancel them all, each with a record of its own. */
 const AFTERCORR_TASKS_MAX = 2_500;
@@ -111,6 +112,8 @@ function missingCounterpart(
 /** A queued job is cancelled at once, and an active job once its attempt is proven gone. */
 export function cancelJob(state: State, command: CancelJob): ApplyResult {
   return once(state, command.requestId, () => {
+    const ofPart = whyNotWhole(state.jobs.get(command.job));
+    if (ofPart !== null) return refused("impossible", ofPart);
     const array = state.array(command.job);
     if (array !== undefined) return cancelArray(state, command, array);
     const started = command.onlyQueued && whyNotQueued(state, command.job);

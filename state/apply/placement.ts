@@ -1,9 +1,9 @@
 import { mayBackfill } from "../protection.ts";
 import { specBy } from "../../model/job/alternatives.ts";
-import type { ApplyResult, PlaceGang, PlannedPart, StartGang } from "../../model/command.ts";
+import type { ApplyResult, PlaceGang, PlannedPart } from "../../model/command.ts";
 import type { NodeId } from "../../model/ids.ts";
 import { formatInstant } from "../../model/text/instant.ts";
-import { gpuPartOf, thousandthsEach } from "../../model/job/gpu-part.ts";
+import { gpuPartOf } from "../../model/job/gpu-part.ts";
 import { cudaIndexes } from "../../model/node/inventory.ts";
 import {
   isLive,
@@ -14,16 +14,15 @@ import {
   type Part,
   type PastAttempt,
 } from "../../model/job/job.ts";
-import { describeHolder, permits, quotaKey, quotasOf } from "../../model/queueing/quota.ts";
+import { describeHolder, permits, quotaKey, sumByQuota, type Quota } from "../../model/queueing/quota.ts";
 import { usesFramework } from "../../model/job/toolkit.ts";
 import { countConfined } from "../../model/users/confinement.ts";
 import { describeReservation } from "../../model/node/reservation.ts";
 import { isHeldBack } from "../array-limit.ts";
-import { demandOn, memoryRequestedBy } from "../capacity.ts";
+import { demandOn, memoryRequestedBy, allocationsBy } from "../capacity.ts";
 import { endIdleTime } from "../cloud/idle-cost.ts";
 import { formatOf } from "../format.ts";
 import { areTogether } from "../nodes/domains.ts";
-import { nodeToLeave } from "../nodes/drain.ts";
 import { backoffUntil } from "../interruption.ts";
 import { allowsName, kindOf, suits } from "../nodes/node-kind.ts";
 import { nextAttempt } from "../numbering.ts";
@@ -32,16 +31,14 @@ import { reservedForOthers } from "../reservation.ts";
 import { chooseCheckpoint } from "../resume-choice.ts";
 import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
-import { gpusWithCapacity, type FreeCapacity } from "../planning/free-capacity.ts";
+import { gpusWithCapacity, type FreeCapacity, afterGiving } from "../planning/free-capacity.ts";
 import { locateInputs } from "../files/inputs.ts";
 import { findPinnedImage } from "./pin-image.ts";
-import { noteOverlaps } from "../overlapping-directories.ts";
-import { withDiskShortages } from "../../model/job/disk-shortage.ts";
 import { LOCAL_PROVIDER } from "../../model/pool/provider.ts";
-import { noteMachineUsed } from "../cloud/probation.ts";
-import { canonicalJson } from "../digest.ts";
-import { settle, terminating } from "../finish.ts";
-import { chooseServerPort, locateServers } from "../servers.ts";
+import { locateServers } from "../servers.ts";
+import { isSidecar } from "../../model/job/components.ts";
+import { listLiveRecords } from "../components.ts";
+import { linkAttempts } from "./link-attempts.ts";
 
 /**
  * Checks a plan against the present state. Commits the whole plan, or refuses all of it with the first fact that is
@@ -53,6 +50,7 @@ export function placeGang(state: State, command: PlaceGang, index: number): Appl
   if (!isLive(asked)) return stale(`job ${asked.id} is ${asked.state.kind}, not queued`);
   const job = { ...asked, spec: specBy(asked.spec, command.alternative) };
   if (job.state.kind !== "queued") return stale(`job ${job.id} is ${job.state.kind}, not queued`);
+  if (isSidecar(job)) return stale(`job ${job.id} is placed with its main component`);
   if (job.held !== undefined) return stale(`job ${job.id} is held`);
   if (job.spec.begin !== undefined) return stale(`job ${job.id} waits for its begin time`);
   if (job.state.waitsFor !== undefined) return stale(`job ${job.id} waits for other jobs to end`);
@@ -65,78 +63,111 @@ export function placeGang(state: State, command: PlaceGang, index: number): Appl
   if (command.attempt !== next) {
     return stale(`the next attempt of job ${job.id} is ${next}, not ${command.attempt}`);
   }
-  if (command.parts.length !== job.spec.nodeCount) {
-    return stale(`job ${job.id} needs ${job.spec.nodeCount} nodes, the plan names ${command.parts.length}`);
-  }
-
-  const parts: Part[] = [];
-  const seen = new Set<string>();
-  for (const planned of command.parts) {
-    if (seen.has(planned.node)) return stale(`node ${planned.node} stands twice in the plan`);
-    seen.add(planned.node);
-    const part = verifyPart(state, job, planned);
-    if (typeof part === "string") return stale(part);
-    parts.push(part);
-  }
-  const { sameLabel } = job.spec;
-  if (sameLabel !== undefined) {
-    const nodes = parts.flatMap(({ node }) => state.freeCapacityOf(node) ?? []);
-    if (!areTogether(nodes, sameLabel)) return stale(`the nodes of the plan do not share one ${sameLabel}`);
-  }
-
-  const gpus = parts.reduce((sum, part) => sum + part.gpus.length, 0);
-  const taken = gpus * thousandthsEach(job.spec.shape);
-  const full = quotasOf(state.quotas, job).find(
-    (quota) => !permits(quota, state.usageOf(quotaKey(quota)), taken),
-  );
-  if (full !== undefined)
+  const gangs = verifyGangs(state, job, command);
+  if (typeof gangs === "string") return stale(gangs);
+  const full = findExceededQuota(state, gangs);
+  if (full !== undefined) {
+    const inPool = gangs.filter((gang) => gang.job.spec.pool === full.pool);
+    const gpus = inPool.flatMap(({ parts }) => parts).reduce((sum, part) => sum + part.gpus.length, 0);
     return stale(`${describeHolder(full)} may have no ${gpus} GPUs more of pool ${full.pool}`);
+  }
+  const ofWhole = { ...locateInputs(state, job, command.at), ...locateServers(state, job.spec) };
+  const placed = gangs.map((gang) => ({
+    job: gang.job,
+    attempt: { ...makeAttempt(state, gang, command, index), ...ofWhole },
+  }));
+  for (const { job: one, attempt } of linkAttempts(state, placed)) {
+    moveJob(state, { ...one, attempts: command.attempt, state: { kind: "starting", attempt } });
+    const nodes = attempt.parts.map(({ node }) => node);
+    endIdleTime(state, nodes, command.at);
+  }
+  return APPLIED;
+}
 
+/** A job, or one of its components, with the parts that it gets. */
+interface Gang extends Pick<Attempt, "parts" | "launch"> {
+  readonly job: JobRecord;
+}
+
+/** One gang for each component, or the first fact of the plan that is not true. */
+function verifyGangs(state: State, main: JobRecord, command: PlaceGang): readonly Gang[] | string {
+  const [, ...sidecars] = listLiveRecords(state, main);
+  const plans = [command, ...(command.sidecars ?? [])];
+  /** The nodes that earlier components have taken from. */
+  const left = new Map<NodeId, FreeCapacity>();
+  const gangs: Gang[] = [];
+  for (const job of [main, ...sidecars]) {
+    const { id, spec } = job;
+    const { parts: planned = [], launch = command.launch } = plans[gangs.length] ?? {};
+    if (planned.length !== spec.nodeCount)
+      return `job ${id} needs ${spec.nodeCount} nodes, the plan names ${planned.length}`;
+    const parts: Part[] = [];
+    const seen = new Set<string>();
+    for (const one of planned) {
+      if (seen.has(one.node)) return `node ${one.node} stands twice in the plan`;
+      seen.add(one.node);
+      const part = verifyPart(state, job, one, left.get(one.node));
+      if (typeof part === "string") return part;
+      parts.push(part);
+    }
+    if (spec.sameLabel !== undefined) {
+      const nodes = parts.flatMap(({ node }) => state.freeCapacityOf(node) ?? []);
+      if (!areTogether(nodes, spec.sameLabel))
+        return `the nodes of the plan do not share one ${spec.sameLabel}`;
+    }
+    gangs.push({ job, parts, launch });
+    if (gangs.length > sidecars.length) break;
+    for (const [node, allocation] of allocationsBy({
+      job: id,
+      attempt: command.attempt,
+      spec,
+      parts,
+      ...launch,
+    })) {
+      const before = left.get(node) ?? state.freeCapacityOf(node);
+      if (before !== null) left.set(node, afterGiving(before, allocation));
+    }
+  }
+  return gangs;
+}
+
+function findExceededQuota(state: State, gangs: readonly Gang[]): Quota | undefined {
+  const takings = gangs.map(({ job, parts }) => ({ job, gpus: parts.flatMap(({ gpus }) => gpus).length }));
+  const [exceeded] =
+    sumByQuota(state.quotas, takings)
+      .entries()
+      .find(([quota, taken]) => !permits(quota, state.usageOf(quotaKey(quota)), taken)) ?? [];
+  return exceeded;
+}
+
+/** @param index of the command */
+function makeAttempt(state: State, { job, parts, launch }: Gang, command: PlaceGang, index: number): Attempt {
   const { volumes, jobSettings, version = 0 } = state.mesh?.pools?.[job.spec.pool] ?? {};
   const image = findPinnedImage(state, job);
   const from = chooseCheckpoint(state, job);
   const cloudNodes = parts.map(({ node }) => node).filter((node) => isAtProvider(state, node));
   const needsAuthentication = usesFramework(job.spec.toolkit, "ray") && countConfined(state.mesh) > 0;
-  moveJob(state, {
-    ...job,
-    attempts: command.attempt,
-    state: {
-      kind: "starting",
-      attempt: {
-        number: command.attempt,
-        fence: { epoch: state.mesh?.recoveryEpoch ?? 0, index },
-        placedAt: command.at,
-        format: formatOf(state),
-        parts,
-        launch: command.launch,
-        ...(command.backfills && { backfills: command.backfills }),
-        ...(command.isOnReturn && { isOnReturn: true }),
-        onNodeLost: job.spec.onNodeLost ?? lossRuleOfMesh(state),
-        ...(image
-          ? { image }
-          : (job.refreshImage ?? job.spec.container?.checksTag) && { refreshImage: true }),
-        ...(volumes && { volumes }),
-        ...(jobSettings && { pool: { ...jobSettings, version } }),
-        ...locateInputs(state, job, command.at),
-        ...locateServers(state, job.spec),
-        ...chooseServerPort(state, job.spec, { launch: command.launch, parts }),
-        previous: job.history.findLast(hadRanks)?.number ?? null,
-        ...(from === undefined ? {} : { from }),
-        ...(from?.verdict === "noSave" && { startsOver: true }),
-        ...(job.history.some((past) => past.refusedDirectory) && { omitsDirectory: true }),
-        ...(needsAuthentication && { needsAuthentication }),
-        ...(parts.some(({ node }) => isRented(state, node)) && { keepsHomeFiles: true }),
-        ...(cloudNodes.length > 0 && { cloudNodes }),
-        ...(job.spec.sharedWorkingDirectory && findSameMachine(state, parts)),
-      },
-    },
-  });
-  endIdleTime(
-    state,
-    parts.map(({ node }) => node),
-    command.at,
-  );
-  return APPLIED;
+  return {
+    number: command.attempt,
+    fence: { epoch: state.mesh?.recoveryEpoch ?? 0, index },
+    placedAt: command.at,
+    format: formatOf(state),
+    parts,
+    launch,
+    ...(command.backfills && !isSidecar(job) && { backfills: command.backfills }),
+    ...(command.isOnReturn && { isOnReturn: true }),
+    onNodeLost: job.spec.onNodeLost ?? lossRuleOfMesh(state),
+    ...(image ? { image } : (job.refreshImage ?? job.spec.container?.checksTag) && { refreshImage: true }),
+    ...(volumes && { volumes }),
+    ...(jobSettings && { pool: { ...jobSettings, version } }),
+    previous: job.history.findLast(hadRanks)?.number ?? null,
+    ...(from === undefined ? {} : { from }),
+    ...(from?.verdict === "noSave" && { startsOver: true }),
+    ...(job.history.some((past) => past.refusedDirectory) && { omitsDirectory: true }),
+    ...(needsAuthentication && { needsAuthentication }),
+    ...(parts.some(({ node }) => isRented(state, node)) && { keepsHomeFiles: true }),
+    ...(cloudNodes.length > 0 && { cloudNodes }),
+  };
 }
 
 /** The machines of a trial pool have the user's real home, which outlasts them. */
@@ -149,63 +180,8 @@ function isRented({ cloud, nodes }: State, node: NodeId): boolean {
   return cloud.machines.has(node) || nodes.get(node)?.facts?.spot === true;
 }
 
-function findSameMachine(state: State, parts: readonly Part[]): Pick<Attempt, "sameMachine"> {
-  const [first, ...others] = parts.flatMap(({ node }) => state.nodes.get(node) ?? []);
-  const machine = first?.facts?.machine;
-  if (machine === undefined) return {};
-  const nodes = others.filter(({ facts }) => facts?.machine?.id === machine.id).map(({ id }) => id);
-  return nodes.length === 0 ? {} : { sameMachine: { nodes, jobsDir: machine.jobsDir } };
-}
-
 function hadRanks({ startedAt, noRankBegan }: PastAttempt): boolean {
   return startedAt !== null && noRankBegan !== true;
-}
-
-/** Starts the ranks of all parts together, once all parts are prepared. */
-export function startGang(state: State, command: StartGang): ApplyResult {
-  const job = state.jobs.get(command.job);
-  if (job === undefined) return stale(`there is no job ${command.job}`);
-  if (!isLive(job) || job.state.kind !== "starting")
-    return stale(`job ${job.id} is ${job.state.kind}, not starting`);
-  const { attempt } = job.state;
-  if (attempt.number !== command.attempt) {
-    return stale(`job ${job.id} is starting attempt ${attempt.number}, not ${command.attempt}`);
-  }
-  const unprepared = attempt.parts.find((part) => part.progress.kind !== "prepared");
-  if (unprepared !== undefined) return stale(`job ${job.id} is not prepared on node ${unprepared.node}`);
-
-  const closed = nodeToLeave(state, job, command.at);
-  if (closed !== null) return stale(`job ${job.id} has to leave node ${closed.id}: it starts elsewhere`);
-
-  // Its nodes have prepared it with the addresses of its placement.
-  if (
-    canonicalJson(locateServers(state, job.spec).addresses ?? []) !== canonicalJson(attempt.addresses ?? [])
-  ) {
-    const reason = "a server that it needs has stopped before its start";
-    settle(
-      state,
-      job,
-      terminating(job.state, attempt, { kind: "retry", cause: { kind: "move" }, reason }),
-      command.at,
-    );
-    return APPLIED;
-  }
-
-  moveJob(state, {
-    ...withDiskShortages(job, []),
-    refusals: 0,
-    state: {
-      kind: "running",
-      startedAt: command.at,
-      attempt: {
-        ...attempt,
-        parts: attempt.parts.map((part) => ({ ...part, progress: { kind: "started" } })),
-      },
-    },
-  });
-  noteOverlaps(state, job.id);
-  for (const { node } of attempt.parts) noteMachineUsed(state, node);
-  return APPLIED;
 }
 
 /**
@@ -220,8 +196,12 @@ function lossRuleOfMesh(state: State): NodeLossRule {
   return members.length === 2 && areAlike ? "wait" : "restart";
 }
 
-/** The part to commit, or the first fact of the plan that is not true. */
-function verifyPart(state: State, job: JobRecord, planned: PlannedPart): Part | string {
+/**
+ * The part to commit, or the first fact of the plan that is not true.
+ *
+ * @param left the node's capacity, if other components of the job take some of it
+ */
+function verifyPart(state: State, job: JobRecord, planned: PlannedPart, left?: FreeCapacity): Part | string {
   const { spec } = job;
   const node = state.nodes.get(planned.node);
   if (node === undefined) return `no node is named ${planned.node}`;
@@ -238,7 +218,7 @@ function verifyPart(state: State, job: JobRecord, planned: PlannedPart): Part | 
   if (!suits(kindOf(node.facts), spec) || !allowsName(spec, node.id))
     return `node ${node.id} is not of the kind that the job asks for`;
 
-  const freeCapacity = state.freeCapacityOf(node.id);
+  const freeCapacity = left ?? state.freeCapacityOf(node.id);
   if (freeCapacity === null) throw new Error(`node ${node.id} is not in the index`);
   const fault =
     capacityFault(freeCapacity, planned, spec.shape) ?? shapeFault(spec.shape, freeCapacity, planned);

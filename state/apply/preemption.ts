@@ -19,6 +19,7 @@ import { APPLIED, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
 import { dropReservation } from "../../model/job/job-reservation.ts";
+import { isSidecar } from "../../model/job/components.ts";
 
 interface Victim {
   readonly job: JobRecord;
@@ -33,6 +34,7 @@ export function preempt(state: State, command: Preempt): ApplyResult {
   if (job === undefined) return stale(`there is no job ${command.job}`);
   if (!isLive(job) || job.state.kind !== "queued")
     return stale(`job ${job.id} is ${job.state.kind}, not queued`);
+  if (isSidecar(job)) return stale(`job ${job.id} is placed with its main component`);
   if (job.held !== undefined) return stale(`job ${job.id} is held`);
   if (job.spec.begin !== undefined) return stale(`job ${job.id} waits for its begin time`);
   if (job.state.waitsFor !== undefined) return stale(`job ${job.id} waits for other jobs to end`);

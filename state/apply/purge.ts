@@ -6,6 +6,7 @@ import { REMOVED_AT_ONCE_MAX, type PurgeJobs } from "../../model/job/removal-com
 import { APPLIED } from "../refusal.ts";
 import type { StateView } from "../state-view.ts";
 import type { State } from "../state.ts";
+import { findMain } from "../components.ts";
 
 /** A removed job's name and outcome stay for this long. */
 export const PURGE_AFTER_MS = 30 * 86_400_000;
@@ -31,12 +32,15 @@ export function isPurged(view: StateView, id: JobId): boolean {
 function findPurgeable(view: StateView, at: number): ReadonlyMap<JobId, readonly JobId[]> {
   const found = new Map<JobId, JobId[]>();
   const arrays = [...view.arrays()].filter((array) => lastMemberId(array) < view.newestJob);
-  const single = view.jobs.values().filter(({ spec }) => (spec.member ?? spec.trial) === undefined);
+  const single = view.jobs
+    .values()
+    .filter(({ spec }) => (spec.member ?? spec.trial ?? spec.component?.main) === undefined);
   for (const { id, removed } of [...arrays, ...view.sweeps.values(), ...single])
     if (removed && id < view.newestJob && instantAfter(view, removed.at, PURGE_AFTER_MS) <= at)
       found.set(id, [id]);
-  for (const { id, spec, removed } of view.jobs.values()) {
-    const whole = spec.member?.array ?? spec.trial?.sweep;
+  for (const job of view.jobs.values()) {
+    const { id, spec, removed } = job;
+    const whole = spec.member?.array ?? findMain(view, job).spec.trial?.sweep ?? spec.component?.main;
     if (whole === undefined) continue;
     if (removed === undefined || id === view.newestJob) found.delete(whole);
     else found.get(whole)?.push(id);

@@ -8,6 +8,7 @@ import { ownFailure } from "../outcome.ts";
 import { APPLIED, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
+import { inComponent } from "../../model/job/components.ts";
 
 /** Decides once for each attempt. A server that is not ready in time has failed, and is retried like any other job. */
 export function noteReadiness(state: State, { at, job: id, attempt, failure }: NoteReadiness): ApplyResult {
@@ -27,7 +28,10 @@ export function noteReadiness(state: State, { at, job: id, attempt, failure }: N
   const outcome = ownFailure(job, first.node, [exit]);
   if (outcome === null) throw new Error(`exit code ${exit.code} is a failure`);
   const limit = job.spec.readyTimeout ?? READY_TIMEOUT_DEFAULT;
-  const reason = `it was not ready within ${limit} (--ready-timeout) on node ${first.node}: ${failure}`;
+  const reason = inComponent(
+    job,
+    `it was not ready within ${limit} (--ready-timeout) on node ${first.node}: ${failure}`,
+  );
   settle(state, job, terminating(job.state, job.state.attempt, { ...outcome, reason }), at);
   return APPLIED;
 }

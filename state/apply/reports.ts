@@ -29,21 +29,30 @@ import {
   type ActiveState,
 } from "../finish.ts";
 import { gpuFailure } from "../nodes/gpu-failure.ts";
-import { afterOutage, interrupted } from "../interruption.ts";
-import { classifyExits, ownFailure, partToBlame, refusedPreparation, unlessPeerKilled } from "../outcome.ts";
+import { afterOutage, interrupted, INFRASTRUCTURE_EXIT_CODE } from "../interruption.ts";
+import {
+  classifyExits,
+  ownFailure,
+  findCulprit,
+  refusedPreparation,
+  unlessPeerKilled,
+  afterFailure,
+} from "../outcome.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";
 import { isNewest, isProgress, isSave, withChange, withCheckpoint, withForcedSince } from "../checkpoints.ts";
 import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
 import { takeFolderWarning } from "./folder-warning.ts";
 import { takeWarning } from "./job-warning.ts";
-import { startGang } from "./placement.ts";
 import { withFinalReading } from "./early-stopping.ts";
 import { sumGpuTimes } from "../../model/job/gpu-time.ts";
 import { afterLostUpload } from "../artifacts/lost.ts";
 import { pinImage } from "./pin-image.ts";
 import { withDetails, type EndedDetails } from "../../model/job/job-change.ts";
 import { afterRefusalForSpace, withRefusalForSpace } from "./disk-shortages.ts";
+import { inComponent } from "../../model/job/components.ts";
+import { listLiveRecords } from "../components.ts";
+import { startGang } from "./start-gang.ts";
 
 type Running = Extract<JobState, { readonly kind: "running" }>;
 type Report<Kind> = Extract<PartReport, { readonly kind: Kind }>;
@@ -241,7 +250,8 @@ function withMark(job: JobRecord, at: number, unsavedFrom?: number): JobRecord {
 /** Nothing was started on the node, so its part is gone at once. */
 function takeRefused(context: Context, report: Report<"refused">): ApplyResult {
   const { state, current, part, at } = context;
-  const { kind: _, reason, outage, blame, neededBytes, isFinal, ...network } = report;
+  const { kind: _, reason: refusal, outage, blame, neededBytes, isFinal, ...network } = report;
+  const reason = inComponent(context.job, refusal);
   if (part.progress.kind === "exited" || part.progress.kind === "stopped") return APPLIED;
   const lacksSpace = neededBytes !== undefined;
   const job = lacksSpace
@@ -252,7 +262,7 @@ function takeRefused(context: Context, report: Report<"refused">): ApplyResult {
         at,
       )
     : context.job;
-  if (outage === "engine") noteEngineOutage(state, part.node, at, reason);
+  if (outage === "engine") noteEngineOutage(state, part.node, at, refusal);
   const attempt = { ...withProgress(current.attempt, part, { kind: "stopped", exits: [] }), ...network };
   if (current.kind === "terminating") {
     settle(state, job, withAttempt(current, attempt), at);
@@ -302,10 +312,27 @@ function takeExited(context: Context, exits: readonly ReportedExit[]): ApplyResu
       terminating(current, attempt, unlessNodeFailed(context, attempt, verdict.outcome)),
       at,
     );
-  } else if (allTasksDone(job, attempt))
-    settle(state, job, terminating(current, attempt, { kind: "succeed" }), at);
-  else settle(state, job, withAttempt(current, attempt), at);
+    return APPLIED;
+  }
+  const outcome = allTasksDone(job, attempt) ? afterLastTask(context, exits) : null;
+  settle(state, job, outcome ? terminating(current, attempt, outcome) : withAttempt(current, attempt), at);
   return APPLIED;
+}
+
+/** Null while another component works on. A server among components must outlast the others. */
+function afterLastTask({ state, job, part }: Context, [exit]: readonly ReportedExit[]): Outcome | null {
+  if (job.spec.component !== undefined && job.spec.ready !== undefined) {
+    const reason = inComponent(
+      job,
+      `${exit?.command} on node ${part.node} exited with code 0, but a server must run until the other components have ended`,
+    );
+    return afterFailure(job, part.node, INFRASTRUCTURE_EXIT_CODE, reason);
+  }
+  const isDone = ({ id, spec, state: other }: JobRecord): boolean =>
+    id === job.id ||
+    spec.ready !== undefined ||
+    (other.kind === "running" && allTasksDone({ spec }, other.attempt));
+  return listLiveRecords(state, job).every(isDone) ? { kind: "succeed" } : null;
 }
 
 /** The leader has allowed it with its order to stop, but the node may have got a notice since. */
@@ -380,7 +407,7 @@ function endingStill(context: Context, attempt: Attempt, exits: readonly Reporte
 /** If one of its GPUs failed, or another job filled a disk, the attempt counts as interrupted, and the job is not charged. */
 function unlessNodeFailed({ state, job, at }: Context, attempt: Attempt, outcome: Outcome): Outcome {
   const failure =
-    partToBlame(job, attempt, outcome) === undefined
+    findCulprit(job, attempt, outcome) === undefined
       ? null
       : (gpuFailure(state, attempt) ?? diskFailure(attempt));
   return failure === null ? outcome : interrupted(job, at, failure);
@@ -401,7 +428,7 @@ function diskFailure(attempt: Attempt): string | null {
  * In a running attempt, a part has exited or stopped only if its tasks succeeded. Any other end would have ended the
  * attempt.
  */
-function allTasksDone(job: JobRecord, attempt: Attempt): boolean {
+function allTasksDone(job: Pick<JobRecord, "spec">, attempt: Attempt): boolean {
   return attempt.parts.every(
     ({ progress }, index) =>
       !partHasTasks(job.spec, index) || progress.kind === "exited" || progress.kind === "stopped",

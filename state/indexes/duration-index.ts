@@ -1,5 +1,6 @@
 import { kindOf } from "../../model/queueing/need.ts";
 import type { JobSummary } from "../../model/job/job.ts";
+import { isSidecar } from "../../model/job/components.ts";
 
 type Job = Pick<JobSummary, "spec" | "submittedBy">;
 
@@ -53,6 +54,7 @@ export class DurationIndex {
 }
 
 /** How long the ranks of the succeeded job ran, in all its attempts; null for any other job. */
-function secondsOf({ state, used }: JobSummary): number | null {
-  return state.kind === "succeeded" && used !== undefined ? used.runSeconds : null;
+function secondsOf(job: JobSummary): number | null {
+  const { state, used } = job;
+  return state.kind === "succeeded" && used !== undefined && !isSidecar(job) ? used.runSeconds : null;
 }

@@ -1,7 +1,7 @@
 import sortedBTree from "sorted-btree";
 import { listServers } from "../../model/job/server.ts";
 import { describeGpuPart, gpuPartOf } from "../../model/job/gpu-part.ts";
-import type { JobId, PoolId } from "../../model/ids.ts";
+import { type JobId, type PoolId, jobId } from "../../model/ids.ts";
 import {
   activeAttempt,
   isLive,
@@ -21,6 +21,8 @@ import { preemptionCostOf, type PreemptionCost } from "../planning/preemption-co
 import { SavingIndex } from "./saving-index.ts";
 import { listTightNodes, nameDiskShortages } from "../../model/job/disk-shortage.ts";
 import { hasMissedStart } from "../../model/job/vain-preemptions.ts";
+import { isSidecar, splitComponents } from "../../model/job/components.ts";
+import { isPrepared } from "../components.ts";
 
 const { default: BTree } = sortedBTree;
 
@@ -162,11 +164,10 @@ export class JobIndex {
     const { id, state } = job;
     const limit = limitOf(job);
     if (limit !== null) this.#limited.set(limit, job);
-    if (state.kind === "queued" && state.waitsFor === undefined && !isDeferred(job)) this.#queue(job);
+    if (state.kind === "queued" && state.waitsFor === undefined && !isDeferred(job) && !isSidecar(job))
+      this.#queue(job);
     keep(this.#active, id, activeAttempt(job) === null ? null : job);
-    const isPrepared =
-      state.kind === "starting" && state.attempt.parts.every(({ progress }) => progress.kind === "prepared");
-    keep(this.#prepared, id, isPrepared ? job : null);
+    keep(this.#prepared, id, isPrepared(job) ? job : null);
     keep(this.#ending, id, state.kind === "terminating" ? job : null);
     keep(this.#rising, id, movesUpFrom(job) !== null || mayLeaveSpot(job) ? job : null);
     keep(this.#yielding, id, isLongRunner(job) ? job : null);
@@ -249,15 +250,21 @@ function keyOf(job: JobRecord, request: string): string {
 
 /** The request of the job's line. */
 export function lineOf(job: JobRecord): string {
-  const { id, state } = job;
-  return state.kind === "queued" && state.room !== undefined ? `reservation of job ${id}` : requestOfJob(job);
+  const { id, state, spec, attempts } = job;
+  if (state.kind === "queued" && state.room !== undefined) return `reservation of job ${id}`;
+  // Its sidecars may have limits from earlier attempts too.
+  return spec.sidecars && attempts > 0 ? `components of job ${id}` : requestOfJob(job);
 }
 
 /** As `requestOf`, with the limits that come from earlier attempts. */
 export function requestOfJob(job: Pick<JobRecord, "spec" | "vainPreemptions" | "diskShortages">): string {
   const vain = hasMissedStart(job) ? ` vain at ${job.vainPreemptions?.at}` : "";
   const servers = listServers(job.spec).map((server) => ` after ${server.job}`);
-  return requestOf(job.spec) + vain + nameDiskShortages(job) + servers.join("");
+  const request =
+    job.spec.sidecars === undefined
+      ? requestOf(job.spec)
+      : splitComponents(job.spec, jobId(1)).map(requestOf).join(" and ");
+  return request + vain + nameDiskShortages(job) + servers.join("");
 }
 
 /** See `JobClass`. */

@@ -2,6 +2,7 @@ import { holderKey, holdersOf, secondsOf } from "../../model/queueing/account.ts
 import { thousandthsEach, WHOLE_GPU } from "../../model/job/gpu-part.ts";
 import { activeAttempt, type JobSummary } from "../../model/job/job.ts";
 import { NO_USAGE, type Usage } from "../../model/queueing/quota.ts";
+import { countsAsJob } from "../../model/job/components.ts";
 
 /** What the jobs of each workspace and each user hold of each pool, until nothing of the jobs is left. */
 export class UsageIndex {
@@ -24,7 +25,7 @@ export class UsageIndex {
   #add(job: JobSummary, sign: 1 | -1): void {
     for (const key of holdersOf(job).map(holderKey)) {
       const now = usageWith(this.get(key), job, sign);
-      if (now.jobs === 0) this.#usage.delete(key);
+      if (Object.values(now).every((amount) => amount === 0)) this.#usage.delete(key);
       else this.#usage.set(key, now);
     }
   }
@@ -39,7 +40,7 @@ export function usageWith(usage: Usage, job: JobSummary, sign: 1 | -1): Usage {
   const slots = sign * attempt.parts.reduce((sum, part) => sum + part.slots, 0);
   const since = secondsOf(attempt.placedAt);
   return {
-    jobs: usage.jobs + sign,
+    jobs: usage.jobs + (countsAsJob(job.spec) ? sign : 0),
     gpuThousandths: usage.gpuThousandths + sign * gpuThousandths,
     slots: usage.slots + slots,
     // A whole number, so that sums are exact in any order.

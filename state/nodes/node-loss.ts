@@ -11,11 +11,12 @@ import {
   withProgress,
   type ActiveState,
 } from "../finish.ts";
-import { partToBlame } from "../outcome.ts";
+import { findCulprit } from "../outcome.ts";
 import { gpuFailure } from "./gpu-failure.ts";
 import { afterNodeLoss, interrupted } from "../interruption.ts";
 import { afterReturn, waitMsFor, withPausedPart } from "../pause.ts";
 import type { State } from "../state.ts";
+import type { Allocation } from "../capacity.ts";
 
 /**
  * What is proven about the processes on a lost node. `fenced`: its lease ran out, so nothing runs that ran
@@ -86,7 +87,8 @@ export function loseAddress(state: State, node: NodeRecord, at: number): void {
   const { address, inventory } = node.facts ?? {};
   for (const { job, current, part } of partsOn(state, node)) {
     const { parts, interfaces } = current.attempt;
-    if (parts.length < 2 || part.address === address || current.kind === "terminating") continue;
+    const isAlone = parts.length < 2 && job.spec.component === undefined;
+    if (isAlone || part.address === address || current.kind === "terminating") continue;
     const used = interfaces?.[parts.indexOf(part)] ?? part.network;
     if (used === null || inventory?.interfaces.some((one) => one.address === used.address)) continue;
     const reason = `node ${node.id} no longer has the address ${used.address}`;
@@ -114,7 +116,7 @@ function mayHaveCausedFailure(
   { attempt, outcome }: Extract<ActiveState, { readonly kind: "terminating" }>,
   lost: Part,
 ): boolean {
-  const blamed = partToBlame(job, attempt, outcome);
+  const blamed = findCulprit(job, attempt, outcome);
   if (blamed === undefined) return false;
   // A lost part keeps no exits. So the loss of the crashed part is the last chance to excuse it for a silent peer.
   const suspects = blamed.node === lost.node ? attempt.parts : [lost];
@@ -127,15 +129,21 @@ interface PlacedPart {
   readonly part: Part;
 }
 
-/** The parts on this node that are not proven gone. */
-function partsOn(state: State, node: NodeRecord): readonly PlacedPart[] {
-  return state.allocationsOf(node.id).flatMap((allocation) => {
-    const job = state.liveJob(allocation.job);
-    if (job === undefined || !("attempt" in job.state)) {
-      throw new Error(`job ${allocation.job} holds resources on node ${node.id} without an attempt`);
-    }
-    const part = job.state.attempt.parts.find((candidate) => candidate.node === node.id);
-    if (part === undefined) throw new Error(`job ${job.id} has no part on node ${node.id}`);
-    return isGone(part) ? [] : [{ job, current: job.state, part }];
-  });
+/** The parts on this node that are not proven gone. Each is read at its turn, because a component changes with the others of its job. */
+function partsOn(state: State, node: NodeRecord): Iterable<PlacedPart> {
+  const allocations = state.allocationsOf(node.id);
+  const isStillThere = ({ job }: Allocation): boolean =>
+    state.allocationsOf(node.id).some((one) => one.job === job);
+  return allocations
+    .values()
+    .filter((one) => one.main === undefined || isStillThere(one))
+    .flatMap((allocation) => {
+      const job = state.liveJob(allocation.job);
+      if (job === undefined || !("attempt" in job.state)) {
+        throw new Error(`job ${allocation.job} holds resources on node ${node.id} without an attempt`);
+      }
+      const part = job.state.attempt.parts.find((candidate) => candidate.node === node.id);
+      if (part === undefined) throw new Error(`job ${job.id} has no part on node ${node.id}`);
+      return isGone(part) ? [] : [{ job, current: job.state, part }];
+    });
 }

@@ -3,11 +3,12 @@ import { priorityPoints, type JobRecord } from "../../model/job/job.ts";
 import { standsSince, type QueuePosition } from "../../model/queueing/queue-position.ts";
 import { stopGraceMs } from "../../model/job/time-limits.ts";
 import { isPreemptible, measurePreparationMs } from "../preemption.ts";
+import { gpusNeeded } from "../../model/queueing/need.ts";
 
 /** What a starting or running job has to lose. Kept small, because the scheduler compares many of them at a time. */
 export interface PreemptionCost extends QueuePosition {
   readonly job: JobRecord;
-  /** Its number of GPUs. 1,000 CPU slots count as one GPU, so that jobs without GPUs are preempted first. */
+  /** Its number of GPUs, with those of its sidecars. 1,000 CPU slots count as one GPU, so that jobs without GPUs are preempted first. */
   readonly held: number;
   /**
    * Since when (Unix ms) its work is not saved: since its newest checkpoint, or since its ranks started. Null if they
@@ -35,7 +36,7 @@ export function preemptionCostOf(job: JobRecord): PreemptionCost | null {
   const each = thousandthsEach(job.spec.shape) / WHOLE_GPU;
   const held = state.attempt.parts.reduce(
     (sum, { gpus, slots }) => sum + gpus.length * each + slots / 1_000,
-    0,
+    job.spec.sidecars?.reduce((sum, sidecar) => sum + gpusNeeded(sidecar), 0) ?? 0,
   );
   const since = state.kind === "running" ? (state.savedAt ?? state.startedAt) : null;
   const { saveGapMs } = job;

@@ -75,6 +75,7 @@ function isAdoption(now: JobSummary, old: JobSummary, command?: Command): boolea
 function isSameRequest(now: JobSpec, old: JobSpec): boolean {
   if (now.inputsFrom !== old.inputsFrom)
     return JSON.stringify({ ...now, inputsFrom: old.inputsFrom }) === JSON.stringify(old);
+  if (now.component?.main !== undefined) return canonicalJson(now) === canonicalJson(old);
   if (now === old || old.alternatives === undefined) return now === old;
   return JSON.stringify(commonTo(now)) === JSON.stringify(commonTo(old));
 }

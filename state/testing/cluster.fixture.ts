@@ -25,6 +25,7 @@ import { checkInvariants } from "./invariants.ts";
 import { recordsOf } from "../records.ts";
 import { createState, type State } from "../state.ts";
 import { gpusFor, freeCapacityOf } from "../planning/free-capacity.ts";
+import { joinComponents } from "../../model/job/components.ts";
 
 /** The properties of a machine that a test cares about; defaults fill in the rest. */
 export interface TestMachine {
@@ -306,6 +307,17 @@ export function testSpec(spec: Partial<JobSpec> = {}): JobSpec {
     onNodeLost: "restart",
     ...spec,
   };
+}
+
+/** A job with these components, each of which differs so from `testSpec(whole)`. */
+export function testComponents(
+  components: Record<string, Partial<JobSpec>>,
+  whole: Partial<JobSpec> = {},
+): JobSpec {
+  const specs = Object.entries(components).map(
+    ([name, own]) => [name, testSpec({ ...whole, ...own })] as const,
+  );
+  return joinComponents(new Map(specs));
 }
 
 /** A machine with 8 GPUs, 16 slots and 63 GiB on its first boot, unless the test says otherwise. */

@@ -16,6 +16,7 @@ import {
   type JobRecord,
   type JobState,
   type Part,
+  type JobSummary,
 } from "../../model/job/job.ts";
 import { rankCount } from "../../model/job/ranks.ts";
 import { runsUntil } from "../../model/job/time-limits.ts";
@@ -34,6 +35,9 @@ import type { StateView } from "../state-view.ts";
 import { freeCapacityOf } from "../planning/free-capacity.ts";
 import { isWorthWaiting } from "../pause.ts";
 import { isReady, listServers } from "../../model/job/server.ts";
+import { countsAsJob, isSidecar, listComponents, mainId } from "../../model/job/components.ts";
+import { listLiveRecords, listRecords } from "../components.ts";
+import { canonicalJson } from "../digest.ts";
 
 /**
  * Throws with the name of the broken invariant unless all invariants of the state hold. The simulation uses the names
@@ -47,6 +51,7 @@ export function checkInvariants(view: StateView): void {
     checkDependencies(view, job);
     checkAttempts(view, job);
     checkGang(view, job);
+    if (job.spec.sidecars) checkComponents(view, job);
   }
   checkAllocations(view);
   checkIndexes(view);
@@ -165,7 +170,11 @@ function checkParts(view: StateView, job: JobRecord, { parts, absences }: Attemp
       ensure(only("started", "exited", "stopped"), "J6 all ranks of a running gang have started", where);
       break;
     case "terminating":
-      ensure(!parts.every(isGone), "an attempt ends as soon as all of it is gone", where);
+      ensure(
+        listRecords(view, job).some((one) => !activeAttempt(one)?.parts.every(isGone)),
+        "an attempt ends as soon as all of it is gone",
+        where,
+      );
       break;
     case "queued":
     case "succeeded":
@@ -193,6 +202,25 @@ function checkParts(view: StateView, job: JobRecord, { parts, absences }: Attemp
     "a pause lasts as long as a part is paused",
     where,
   );
+}
+
+/** The components of a job share their attempt and its end. No other starts before all servers are ready. */
+function checkComponents(view: StateView, main: JobRecord): void {
+  const records = listRecords(view, main);
+  const where = `job ${main.id}`;
+  ensure(records.length === listComponents(main.spec).length, "J18 each component has a record", where);
+  const describe = ({ state, attempts, failures }: JobSummary): string => {
+    const phase = state.kind === "running" ? "starting" : state.kind;
+    return canonicalJson([phase, attempts, failures, "outcome" in state && [state.outcome, state.since]]);
+  };
+  ensure(new Set(records.map(describe)).size === 1, "J18 components run and end together", where);
+  const running = records.filter(({ state }) => state.kind === "running");
+  const servers = listLiveRecords(view, main).filter(({ spec }) => spec.ready !== undefined);
+  const startsInOrder =
+    running.length === 0 ||
+    running.length ===
+      (servers.every(isReady) && main.state.kind === "running" ? records.length : servers.length);
+  ensure(startsInOrder, "J18 servers start first, and the others once they are ready", where);
 }
 
 function checkGang(view: StateView, job: JobRecord): void {
@@ -321,6 +349,7 @@ function checkIndexes(view: StateView): void {
         memoryMiB: memoryRequestedBy(job.spec.shape),
         wholeNode,
         rendezvousPort: port,
+        ...(isSidecar(job) && part.releasedAt === undefined && { main: mainId(job) }),
       };
       const nothing = {
         gpus: [],
@@ -356,7 +385,7 @@ function checkQuotas(view: StateView, active: readonly JobRecord[]): void {
     const since = Math.floor(placedAt / 1_000);
     for (const key of holdersOf(job).map(holderKey)) {
       let { jobs, gpuThousandths, slots, gpusSince, slotsSince } = sums.get(key) ?? NO_USAGE;
-      jobs++;
+      if (countsAsJob(job.spec)) jobs++;
       for (const part of parts) {
         const thousandths = part.gpus.length * thousandthsEach(job.spec.shape);
         gpuThousandths += thousandths;
@@ -393,7 +422,8 @@ function checkQueue(view: StateView, jobs: readonly JobRecord[]): void {
     same(
       withOwnRecord,
       jobs.filter(
-        ({ state, held, spec }) => state.kind === "queued" && !(state.waitsFor ?? held ?? spec.begin),
+        ({ state, held, spec }) =>
+          state.kind === "queued" && !(state.waitsFor ?? held ?? spec.begin ?? spec.component?.main),
       ),
     ),
     "the queue has every queued job",
