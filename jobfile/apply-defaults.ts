@@ -4,7 +4,7 @@ import { notSupportedYet } from "./batch-ai/not-supported.ts";
 import { describeProperties } from "../model/text/properties.ts";
 import { canonical, withLongNames } from "./canonical.ts";
 import { toShortPath } from "../model/job/long-names.ts";
-import { sizeOf } from "./implied.ts";
+import { hasSeveralParts, sizeOf } from "./implied.ts";
 import { DEFAULT_POOL, jobFileOf, type JobFile } from "./job-file.ts";
 import { faultsOfRules } from "./job-rules.ts";
 import { isObject, type Entries } from "./merge-patch.ts";
@@ -70,7 +70,7 @@ export function describeDroppedDefaults(
 }
 
 function suits(name: string, job: JobFile): boolean {
-  if (name === "shared") return (job.nodes ?? 1) > 1;
+  if (name === "shared") return hasSeveralParts(job);
   if (!SIZE.includes(name)) return true;
   // A launcher that starts eight ranks on a node expects eight GPUs there.
   return countRanksPerNode(job) <= Math.max(1, sizeOf(job).gpus);

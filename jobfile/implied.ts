@@ -24,9 +24,15 @@ export function sizeOf(job: JobFile): {
 /** The properties that give the container of an unchecked job this folder of its node. */
 export function mountOf(job: Entries, path: string): Entries {
   const inputs = [job["inputDirectories"] ?? []].flat();
-  const lacksIt =
-    "image" in canonical(job).job && !inputs.some((one) => isObject(one) && one["path"] === path);
+  const programs = [job, ...Object.values(isObject(job["components"]) ? job["components"] : {})];
+  const hasImage = programs.some((one) => isObject(one) && "image" in canonical(one).job);
+  const lacksIt = hasImage && !inputs.some((one) => isObject(one) && one["path"] === path);
   return lacksIt ? { inputDirectories: [...inputs, { id: "WORKDIR", path }] } : {};
+}
+
+/** A gang has, and so has a job with components. */
+export function hasSeveralParts({ nodes = 1, components }: JobFile): boolean {
+  return nodes > 1 || components !== undefined;
 }
 
 /** A job that starts on a volume has one folder for all nodes already. */
@@ -34,13 +40,14 @@ export function sharingOf(job: JobFile): {
   readonly shared: boolean | undefined;
   readonly sharedWorkingDirectory: true | undefined;
 } {
-  const { workdir, checkpoint, nodes = 1 } = job;
+  const { workdir, checkpoint } = job;
   const savesApart =
     typeof checkpoint === "object" &&
     checkpoint.savedBy === "everyNode" &&
     checkpoint.shared !== true &&
     locatePath(checkpoint.path) === "workingDirectory";
-  const declines = !(job.sharedWorkingDirectory ?? !savesApart) && nodes > 1 && workdir === undefined;
+  const declines =
+    !(job.sharedWorkingDirectory ?? !savesApart) && hasSeveralParts(job) && workdir === undefined;
   const asked = job.shared ?? (declines ? false : undefined);
   const shared = locatePath(workdir ?? "") === "volume" ? undefined : asked;
   return { shared, sharedWorkingDirectory: (shared ?? job.sharedWorkingDirectory) || undefined };

@@ -23,6 +23,8 @@ interface OneForm {
   readonly containerSettings?: ReturnType<typeof containerOf>;
   /** The changes of each alternative, as a merge patch. */
   readonly alternatives?: readonly Entries[];
+  /** The own properties of each component. The job then has only those of the whole: see `listComponentFiles`. */
+  readonly components?: Readonly<Record<string, Entries>>;
   /** Only the leader sets it, see `applyDefaults`. */
   readonly fromPool?: JobDefaults;
 }

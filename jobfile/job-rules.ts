@@ -10,6 +10,7 @@ import { resumeRules } from "./resume-rules.ts";
 import { shownText } from "./text/odd-character.ts";
 import { citing } from "./batch-ai/batch-ai-rule.ts";
 import { credentialRules } from "./batch-ai/credential-rules.ts";
+import { componentRules } from "./components/component-rules.ts";
 import { documentView } from "./text/document-view.ts";
 import type { DocumentView, Report } from "./text/document-view.ts";
 import { LAUNCHER_NAMES } from "./schema/toolkit-schema.ts";
@@ -46,6 +47,7 @@ export function faultsOfRules(properties: unknown, form: "native" | "batchAi"): 
   resumeRules(job, report);
   hangRules(job, report);
   array(job, report);
+  componentRules(job, report);
   credentialRules(job, isBatchAi, report);
   return faults;
 }

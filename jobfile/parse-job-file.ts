@@ -6,6 +6,15 @@ import { applyDefaults, describeDroppedDefaults } from "./apply-defaults.ts";
 import { asMeant } from "./text/as-meant.ts";
 import { documentsOfAlternatives, spelledOut } from "./alternatives.ts";
 import { batchAiDocument } from "./batch-ai/batch-ai-document.ts";
+import { inComponent } from "../model/job/component-path.ts";
+import {
+  documentsOfComponents,
+  placeFault,
+  splitProperties,
+  withoutRepeats,
+} from "./components/component-documents.ts";
+import { listComponentFiles } from "./components/component-files.ts";
+import { faultsOfWhole } from "./components/component-rules.ts";
 import { faultOfKind } from "./text/file-kind.ts";
 import { batchAiJobFile, nativeJobFile, type CheckedProperties } from "./schema/job-file-schema.ts";
 import { faultsOfRules } from "./job-rules.ts";
@@ -29,7 +38,7 @@ export type ParsedJob =
   | {
       readonly kind: "job";
       readonly job: JobFile;
-      /** The values of secrets that the file itself contains, see `secretValuesOf`. */
+      /** The values of secrets that the file itself contains, see `secretValuesOf`. Those of a component are `inComponent`. */
       readonly secretValues: ReadonlyMap<string, string>;
       /** Known properties that this version cannot honour: the file is valid, but cannot be submitted. */
       readonly notSupportedYet: readonly NotSupported[];
@@ -37,6 +46,8 @@ export type ParsedJob =
       readonly warning?: string;
     }
   | { readonly kind: "faults"; readonly faults: readonly Fault[] };
+
+type ValidJob = Extract<ParsedJob, { kind: "job" }>;
 
 /**
  * Reads a job file: YAML or JSON, in the native form or as Batch AI's `job.json` (the one with `properties`). Any
@@ -58,11 +69,14 @@ export function* parseJobFileInSteps(text: string, defaults = NO_DEFAULTS): Paus
 }
 
 /**
- * The schema by which scalars of both forms are read. An alternative is checked as the whole job that results from
- * it, but its scalars are read like those of the job itself.
+ * The schema by which scalars of both forms are read. An alternative or a component is checked as the whole job that
+ * results from it, but its scalars are read like those of the job itself.
  */
 export const meantByJobFile = z.union([
-  nativeJobFile.extend({ alternatives: z.array(nativeJobFile) }),
+  nativeJobFile.extend({
+    alternatives: z.array(nativeJobFile),
+    components: z.record(z.string(), nativeJobFile),
+  }),
   batchAiJobFile,
 ]);
 
@@ -73,7 +87,10 @@ export function parseJobDocument(document: unknown, defaults = NO_DEFAULTS): Par
 
 function withWarnings(parsed: ParsedJob, defaults: DefaultsLookup): ParsedJob {
   if (parsed.kind === "faults") return parsed;
-  const warning = [parsed.warning, ...warnOfJob(parsed.job, defaults)].filter(Boolean).join("; ");
+  const warnings = listComponentFiles(parsed.job).map(
+    ([name, job]) => [name, warnOfJob(job, defaults)] as const,
+  );
+  const warning = [parsed.warning, ...nameWarnings(warnings)].filter(Boolean).join("; ");
   return { ...parsed, ...(warning && { warning }) };
 }
 
@@ -81,6 +98,7 @@ function* parseTyped(document: unknown, defaults: DefaultsLookup): Pausable<Pars
   yield;
   const batchAi = batchAiDocument(document);
   if (batchAi !== null) return checkBatchAi(batchAi, defaults);
+  if (isObject(document) && "components" in document) return yield* checkComponents(document, defaults);
   const { parsed, expanded } = checkNative(document, defaults);
   const plain = parsed.kind === "job" ? spelledOut(expanded) : expanded;
   if (plain !== expanded) return yield* parseTyped(plain, defaults);
@@ -104,6 +122,50 @@ function checkNative(
   // Without faults, no long name and no command is left.
   const parsed = all.length > 0 ? refused(all) : complete(written, data as CheckedProperties, defaults);
   return { parsed: moveFaults(parsed, (fault) => named.asWritten(command.asWritten(fault))), expanded: job };
+}
+
+function* checkComponents(written: Entries, defaults: DefaultsLookup): Pausable<ParsedJob> {
+  const { components } = written;
+  const { faults: ofTop } = check(nativeJobFile, written);
+  if (!isObject(components)) return refused(ofTop);
+  const known = new Set(ofTop.map(({ path }) => toShortPath(path)));
+  const documents = documentsOfComponents(written);
+  const faults = [...ofTop, ...faultsOfWhole(written, Object.keys(components).length, documents)];
+  const jobs = new Map<string, ValidJob>();
+  for (const [name, document] of documents) {
+    yield;
+    const { parsed } = checkNative(document, defaults);
+    if (parsed.kind === "job") jobs.set(name, parsed);
+    else
+      for (const fault of parsed.faults)
+        if (!known.has(toShortPath(fault.path))) faults.push(placeFault(name, fault));
+  }
+  const main = jobs.values().find(({ job }) => job.ready === undefined);
+  if (main === undefined || faults.length > 0) return refused(withoutRepeats(faults));
+  const all = [...jobs];
+  const own = all.map(([name, { job }]) => [name, splitProperties({ ...job }).own] as const);
+  const values = all.flatMap(([name, { secretValues }]) =>
+    [...secretValues].map(([secret, value]) => [inComponent(name, secret), value] as const),
+  );
+  const warnings = all.map(([name, { warning }]) => [name, warning === undefined ? [] : [warning]] as const);
+  const warning = nameWarnings(warnings).join("; ");
+  return {
+    kind: "job",
+    job: { ...splitProperties({ ...main.job }).whole, components: Object.fromEntries(own) },
+    secretValues: new Map(values),
+    notSupportedYet: main.notSupportedYet,
+    ...(warning && { warning }),
+  };
+}
+
+/** A warning names its component, unless all have it. */
+function nameWarnings(all: readonly (readonly [string | undefined, readonly string[]])[]): readonly string[] {
+  const named = all.flatMap(([name, warnings]) =>
+    warnings.map((warning) =>
+      all.every(([, others]) => others.includes(warning)) ? warning : `component ${name}: ${warning}`,
+    ),
+  );
+  return [...new Set(named)];
 }
 
 function checkBatchAi(document: Entries, defaults: DefaultsLookup): ParsedJob {

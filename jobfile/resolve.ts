@@ -1,4 +1,5 @@
 import { preferringSpot, withAlternatives } from "../model/job/alternatives.ts";
+import { joinComponents } from "../model/job/components.ts";
 import { isLatest, type ContainerImage } from "../model/job/container-image.ts";
 import { trimPath } from "../model/data/project-data.ts";
 import { defined, given } from "../model/defined.ts";
@@ -10,6 +11,7 @@ import type { ExitCodeRule, JobSpec, NodeLimits, NodeShape } from "../model/job/
 import { jobSpec } from "../model/job/job-spec.ts";
 import { hasBashLine } from "../model/job/bash-lines.ts";
 import { mayHideFailure } from "../model/job/steps.ts";
+import { listComponentFiles } from "./components/component-files.ts";
 import { dependencyOf, fullDependency, listAwaitedSources } from "./dependency.ts";
 import { parseGpus } from "./gpu-syntax.ts";
 import { memoryMiB, sizeBytes } from "./memory-size.ts";
@@ -29,6 +31,8 @@ export const EXPORT_EVERY_DEFAULT = "1h";
  * Throws for a job for which `notSupportedYet` is not empty.
  */
 export function resolve(job: JobFile): JobSpec {
+  if (job.components !== undefined)
+    return joinComponents(new Map(listComponentFiles(job).map(([name = "", one]) => [name, specOf(one)])));
   const others = job.alternatives?.map((patch) => specOf(patched(job, patch) as JobFile)) ?? [];
   const ways = [specOf(job), ...others];
   const [first = specOf(job), ...rest] = job.spot === "prefer" ? preferringSpot(ways) : ways;

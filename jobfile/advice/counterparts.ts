@@ -125,6 +125,7 @@ const JOB: readonly Counterpart[] = [
   { lacks: true, slurm: "--licenses, -L", command: "quota set WORKSPACE --jobs 4" },
   { lacks: true, slurm: "--input, -i", hq: "--stdin", note: "redirect in the command: 'python train.py < input.txt'" },
   { lacks: true, slurm: "--gpu-bind, --hint", hq: "--pin", note: "call taskset or numactl in the command" },
+  { slurm: "hetjob, packjob", dstack: "groups, startup_order, stop_criteria", others: "roles, replicaSpecs, replicatedJobs", field: "components.train.command=python train.py", note: "programs that run together; those with ready start first, and the job ends with the others" },
   { hq: "--max-fails", option: "--max-failures 5", field: "maxFailures=5", note: "an array succeeds with up to that many failed tasks" },
   { lacks: true, hq: "--job", note: "an array cannot grow: submit another" },
   { lacks: true, hq: "--directives", note: "#HQ lines are not read: write a job file" },
@@ -134,7 +135,6 @@ const JOB: readonly Counterpart[] = [
   { lacks: true, skyFile: "service", note: "run the server as a job, and reach it with gpumesh job forward" },
   { lacks: true, dstack: "privileged, docker", note: "run without an image; a pool file gives containers mounts and devices" },
   { lacks: true, dstack: "shell", note: "name the shell in the command: zsh -c '...'" },
-  { lacks: true, dstack: "startup_order, stop_criteria, groups", note: "all nodes start together; a command can branch on $GPUMESH_NODE_INDEX" },
 ];
 
 // prettier-ignore

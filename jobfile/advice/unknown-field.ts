@@ -34,7 +34,10 @@ export function adviseOnField(
   if (path.at(-1) === "outputs" && findMisspelt(name, known) === undefined) return OUTPUTS_ALLOWED;
   // SkyPilot and dstack have much under `resources` that stands at the top here.
   const isAtTop = path.every(
-    (key) => ["resources", "alternatives"].includes(String(key)) || typeof key === "number",
+    (key, nth) =>
+      ["resources", "alternatives", "components"].includes(String(key)) ||
+      typeof key === "number" ||
+      path[nth - 1] === "components",
   );
   const elsewhere = findElsewhere(name, schema);
   const [entry] = isAtTop && !elsewhere[0]?.endsWith(AT_TOP) ? findCounterparts(kind, name) : [];

@@ -1,10 +1,19 @@
 import { findNodeVariable } from "../../launch/node-variables.ts";
 import type { Fault } from "../../model/fault.ts";
+import { inComponent } from "../../model/job/component-path.ts";
+import { addressVariable } from "../../model/job/server.ts";
 import { looksLikeCredential } from "../../model/secrets/credential-names.ts";
 import { DOLLAR, listNames, type Template } from "../../model/text/template.ts";
 import { canonical, withLongNames } from "../canonical.ts";
+import {
+  documentsOfComponents,
+  joinDocuments,
+  placeFault,
+  withoutRepeats,
+} from "../components/component-documents.ts";
 import { isObject, type Entries } from "../merge-patch.ts";
 import { PLACEHOLDER } from "../sweep/literal-values.ts";
+import { listVariables } from "../variable-list.ts";
 import { listMaskedParts } from "./masked-parts.ts";
 import { Resolver, toSource, toText, Unresolved, type Source, type Value } from "./resolver.ts";
 
@@ -28,7 +37,7 @@ export type ResolvedJob =
       readonly kind: "job";
       /** The same object if a node can take it as it is. */
       readonly job: Entries;
-      /** For the secrets that `job` only names. */
+      /** For the secrets that `job` only names. Those of a component are `inComponent`. */
       readonly secretValues: ReadonlyMap<string, string>;
       readonly leftToImage: readonly string[];
     };
@@ -38,6 +47,28 @@ export type ResolvedJob =
  * the shell or from a secret becomes a secret.
  */
 export function resolveJob(written: Entries, surroundings: Surroundings): ResolvedJob {
+  const documents = documentsOfComponents(written);
+  if (documents.size === 0) return resolveOne(written, surroundings);
+  const faults: Fault[] = [];
+  const changed = new Map<string, Entries>();
+  const secretValues = new Map<string, string>();
+  const leftToImage = new Set<string>();
+  for (const [name, document] of documents) {
+    const resolved = resolveOne(document, surroundings);
+    if (resolved.kind === "faults") faults.push(...resolved.faults.map((fault) => placeFault(name, fault)));
+    else {
+      if (resolved.job !== document) changed.set(name, resolved.job);
+      for (const [secret, value] of resolved.secretValues) secretValues.set(inComponent(name, secret), value);
+      for (const left of resolved.leftToImage) leftToImage.add(left);
+    }
+  }
+  if (faults.length > 0) return { kind: "faults", faults: withoutRepeats(faults) };
+  const job = changed.size === 0 ? written : joinDocuments(written, new Map([...documents, ...changed]));
+  return { kind: "job", job, secretValues, leftToImage: [...leftToImage] };
+}
+
+/** The same for a plain job, or for one result of `documentsOfComponents`. */
+export function resolveOne(written: Entries, surroundings: Surroundings): ResolvedJob {
   try {
     return rewrite(written, surroundings);
   } catch (error) {
@@ -132,14 +163,7 @@ interface Entry {
 }
 
 function listEntries(job: Entries, list: Entry["list"]): readonly Entry[] {
-  const given = job[list] ?? [];
-  const entries = isObject(given)
-    ? Object.entries(given).map(([name, value]) => ({
-        name,
-        ...(isObject(value) ? value : value !== null && { value }),
-      }))
-    : [given].flat().map((one: unknown): Entries => (isObject(one) ? one : { name: one }));
-  return entries.map((entry) => ({ list, name: String(entry.name), entry }));
+  return listVariables(job[list]).map((entry) => ({ list, name: String(entry["name"]), entry }));
 }
 
 function findSource({ list, name, entry }: Entry, { given }: Surroundings): Source {
@@ -175,9 +199,8 @@ function createResolver(
   return new Resolver({
     own: (name) => own.get(name),
     onNode: (name, { kind }) => {
-      const isSet =
-        starts.some((start) => `${name}__`.startsWith(start)) || (name === "PORT" && Boolean(job["ready"]));
-      const ofMesh = isSet ? "always" : findNodeVariable(name, folders);
+      const isSet = starts.some((start) => `${name}__`.startsWith(start));
+      const ofMesh = isSet ? "always" : (findServerVariable(name, job) ?? findNodeVariable(name, folders));
       const found = ofMesh !== "always" && listPoolVariables(pools).includes(name) ? "always" : ofMesh;
       return kind === "secret" && expandsSecrets?.() === false ? "unseen" : found;
     },
@@ -189,6 +212,17 @@ function createResolver(
     const { pool = job["pool"] } = canonical(way).job;
     return typeof pool === "string" ? pool : "default";
   }
+}
+
+/** Whether the job has `$PORT`, or this address; undefined if its file does not tell. */
+function findServerVariable(
+  name: string,
+  { ready, components, after }: Entries,
+): "always" | "never" | undefined {
+  if (name === "PORT") return ready || components ? "always" : undefined;
+  if (!isObject(components) || !name.startsWith(addressVariable(""))) return undefined;
+  if (Object.keys(components).map(addressVariable).includes(name)) return "always";
+  return after === undefined ? "never" : undefined;
 }
 
 function listObjects(list: unknown): readonly Entries[] {

@@ -9,6 +9,7 @@ import { NODE_LOSS_RULES, PRIORITIES, PRIORITY_POINTS_MAX } from "../../model/jo
 import { LABEL_ALLOWED, LABEL_PATTERN } from "../../model/node/node-label.ts";
 import { STOP_GRACE_SECONDS_MAX } from "../../model/job/time-limits.ts";
 import { RESULT_COPIES_MAX } from "../../model/schema-words.ts";
+import { COMPONENTS_MAX } from "../../model/job/components.ts";
 import { ITEMS_MAX } from "../../model/job/items.ts";
 import { ARRAY_TEXT_LENGTH_MAX } from "../array-syntax.ts";
 import { NODE_RANGE_ALLOWED, NODE_RANGE_PATTERN } from "../command/node-range.ts";
@@ -139,7 +140,7 @@ const commonShape = {
  * The properties that an alternative may change. Their values are not checked here, but in the whole job that results
  * from the change.
  */
-export const CHANGEABLE = [
+export const CHANGEABLE = withLongForms([
   "command",
   "launcher",
   "everyNode",
@@ -159,9 +160,30 @@ export const CHANGEABLE = [
   "resources",
   "launch",
   ...TOOLKIT_NAMES,
-].flatMap((name) => (name in LONG_NAMES ? [name, LONG_NAMES[name as ShortName].replace(/\..*/, "")] : name));
-const alternative = record(Object.fromEntries(CHANGEABLE.map((name) => [name, z.unknown().optional()])));
+]);
+const alternative = changeOf(CHANGEABLE);
 const ALTERNATIVES = `a list of at most ${ALTERNATIVES_MAX} alternatives`;
+
+/** The same for a component. All other properties belong to the whole job. */
+export const OF_COMPONENT: readonly string[] = [
+  ...new Set([
+    ...CHANGEABLE,
+    ...withLongForms(["image", "pull", "entrypoint", "env", "nodelist", "excludeNodes"]),
+    ..."ready readyTimeout setup jobPreparation secrets spot failFast detectBash hangAfter onHang".split(" "),
+  ]),
+];
+const COMPONENT_NAME =
+  "a name that $GPUMESH_ADDRESS_name can have: up to 32 letters, digits and _, starting with a letter";
+
+function withLongForms(names: readonly string[]): readonly string[] {
+  return names.flatMap((name) =>
+    name in LONG_NAMES ? [name, LONG_NAMES[name as ShortName].replace(/\..*/, "")] : name,
+  );
+}
+
+function changeOf(names: readonly string[]) {
+  return record(Object.fromEntries(names.map((name) => [name, z.unknown().optional()])));
+}
 
 const GPU_AMOUNT = `a whole number from 0 to ${GPUS_PER_NODE_MAX}, or a fraction of one GPU with up to 3 decimals, such as 0.5`;
 
@@ -294,6 +316,16 @@ const nativeOnlyShape = {
     .max(ALTERNATIVES_MAX, ALTERNATIVES)
     .describe(
       `Up to ${ALTERNATIVES_MAX} fallbacks, in order of preference. Each is a set of changes to this file. If the job as written does not fit on the available nodes, gpumesh uses the first alternative that fits.`,
+    )
+    .optional(),
+  components: z
+    .record(
+      z.string().regex(/^[A-Za-z]\w{0,31}$/, COMPONENT_NAME),
+      changeOf(OF_COMPONENT),
+      "a map of names to components, such as {gen: {command: ..., ready: /health}, train: {command: ...}}",
+    )
+    .describe(
+      `Programs that start, stop and restart together, by name: 2 to ${COMPONENTS_MAX}. Each is a set of changes to the top level, and has its own command, nodes, GPUs, pool, image, setup and variables. One with \`ready\` is a server. The job succeeds when all others have. See docs/jobs/servers.md.`,
     )
     .optional(),
   minNodeCount: wholeNumber(1, NODE_COUNT_MAX)

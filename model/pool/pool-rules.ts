@@ -55,8 +55,8 @@ export function lookUpDefaults(mesh: Pools): DefaultsLookup {
 }
 
 /** The limits of all pools in which the job may run. */
-function listLimits(mesh: Pools, { pool, alternatives = [] }: JobSpec) {
-  return [...new Set([pool, ...alternatives.map((one) => one.pool)])].map((name) => ({
+function listLimits(mesh: Pools, { pool, alternatives = [], sidecars = [] }: JobSpec) {
+  return [...new Set([pool, ...[...alternatives, ...sidecars].map((one) => one.pool)])].map((name) => ({
     pool: name,
     ...poolRules(mesh, name).limits,
   }));

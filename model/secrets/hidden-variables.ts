@@ -26,12 +26,22 @@ export function asSecret({ name, value, literal }: NamedValue): { name: string; 
   return { name, ...(!literal && /\$[{A-Za-z_]/.test(value) && { expand: true }) };
 }
 
-/** The job with the chosen plain variables among its secrets. */
+/** The job with the chosen plain variables among its secrets, in each component. */
 export function hideVariables(
   spec: JobSpec,
   isHidden: (variable: NamedValue) => boolean,
   seal: (variable: NamedValue) => string,
 ): JobSpec {
+  const main = hideOwn(spec, isHidden, seal);
+  const sidecars = spec.sidecars?.map((one) => hideOwn(one, isHidden, seal));
+  return sidecars === undefined ? main : { ...main, sidecars };
+}
+
+function hideOwn<Spec extends Variables>(
+  spec: Spec,
+  isHidden: (variable: NamedValue) => boolean,
+  seal: (variable: NamedValue) => string,
+): Spec {
   const hidden = spec.environment.filter(isHidden);
   if (hidden.length === 0) return spec;
   return {

@@ -1,3 +1,4 @@
+import { inComponent, splitComponentPath } from "../job/component-path.ts";
 import type { JobSpec } from "../job/job.ts";
 import type { Volume } from "../job/volume.ts";
 
@@ -8,7 +9,10 @@ export type Secret = {
   readonly expand?: true;
 } & SecretValue;
 
-export type SealedSecret = Extract<Secret, { readonly sealed: string }>;
+/** A sweep's value for a secret of its trials. In a job with components, it is for one of them. */
+export type SealedSecret = Extract<Secret, { readonly sealed: string }> & { readonly component?: string };
+
+type Holder = Pick<JobSpec, "secrets" | "container" | "volumes" | "export" | "resumeBucket">;
 
 export type SecretValue =
   /** The submitter's own value, encrypted; empty for readers whom it does not concern. */
@@ -36,16 +40,17 @@ export const SECRET_NAME_PATTERN = /^[-\w]{1,127}$/;
 /** The name that the password of an image's registry has among a job's secrets. No variable has it. */
 export const REGISTRY_PASSWORD = "containerSettings.imageSourceRegistry.credentials.password";
 
-/** Where the secret stands in the job. */
+/** Where the secret stands in the job. Its name may be `inComponent`. */
 export function placeOfSecret(name: string): string {
+  const { component, path } = splitComponentPath(name);
+  if (component !== undefined)
+    return isVolumeSecret(path) ? placeOfSecret(path) : inComponent(component, placeOfSecret(path));
   if (name.startsWith(`${SECRET_PREFIX}/`)) return name.slice(SECRET_PREFIX.length + 1);
   return name === REGISTRY_PASSWORD || isVolumeSecret(name) ? name : `secrets.${name}`;
 }
 
-/** All secrets of the job. */
-export function secretsIn(
-  spec: Pick<JobSpec, "secrets" | "container" | "volumes" | "export" | "resumeBucket">,
-): readonly Secret[] {
+/** The secrets that the job's nodes get, and so none of its sidecars'. */
+export function secretsIn(spec: Holder): readonly Secret[] {
   const { secrets = [], container } = spec;
   const login = container?.login;
   const ofVolumes = listStorage(spec).flatMap((volume) =>
@@ -55,8 +60,22 @@ export function secretsIn(
   return ofVolumes.length + ofImage.length === 0 ? secrets : [...secrets, ...ofImage, ...ofVolumes];
 }
 
-/** The spec with other values for its secrets. */
-export function withValues(spec: JobSpec, valueOf: (secret: Secret) => SecretValue): JobSpec {
+/** Those of its sidecars too. Several components may each have a secret of one name. */
+export function listAllSecrets(spec: Holder & Pick<JobSpec, "sidecars">): readonly Secret[] {
+  return spec.sidecars === undefined ? secretsIn(spec) : [spec, ...spec.sidecars].flatMap(secretsIn);
+}
+
+/** The spec with other values for all its secrets. `component` is undefined in a plain job. */
+export function withValues(
+  spec: JobSpec,
+  valueOf: (secret: Secret, component: string | undefined) => SecretValue,
+): JobSpec {
+  const main = withOwnValues(spec, (secret) => valueOf(secret, spec.component?.name));
+  const sidecars = spec.sidecars?.map((one) => withOwnValues(one, (secret) => valueOf(secret, one.name)));
+  return sidecars === undefined ? main : { ...main, sidecars };
+}
+
+function withOwnValues<Spec extends Holder>(spec: Spec, valueOf: (secret: Secret) => SecretValue): Spec {
   const { secrets, container, volumes, resumeBucket } = spec;
   const login = container?.login;
   if (login === undefined && secrets === undefined && listStorage(spec).length === 0) return spec;
@@ -82,8 +101,8 @@ export function withValues(spec: JobSpec, valueOf: (secret: Secret) => SecretVal
 
 /** The spec with these values in place of the mesh's. */
 export function withSealed(spec: JobSpec, own: readonly SealedSecret[] = []): JobSpec {
-  return withValues(spec, ({ name, ...value }) => {
-    const found = own.find((one) => one.name === name);
+  return withValues(spec, ({ name, ...value }, component) => {
+    const found = own.find((one) => one.name === name && one.component === component);
     return found === undefined ? value : { sealed: found.sealed };
   });
 }

@@ -5,6 +5,7 @@ import { defined } from "../../model/defined.ts";
 import type { Fault } from "../../model/fault.ts";
 import { updatedSpec, type JobUpdate } from "../../model/job/job-change.ts";
 import { hasCodeFolder } from "../../model/job/code-folder.ts";
+import { withSubmitterFacts } from "../../model/job/component-specs.ts";
 import type { JobSpec } from "../../model/job/job.ts";
 import type { Sweep, SweepRules } from "../../model/job/sweep.ts";
 import { lookUpDefaults, withLongestTime } from "../../model/pool/pool-rules.ts";
@@ -20,7 +21,15 @@ import { isConfined, type Principal } from "../../model/users/principal.ts";
 import type { StateView } from "../../state/state-view.ts";
 import { Demands } from "./demands.ts";
 import type { Input } from "./input-faults.ts";
-import { CAPACITY_RULES, listForeignPersonal, missingSecrets, RIGHTS, RULES, type Review } from "./rules.ts";
+import {
+  CAPACITY_RULES,
+  listForeignPersonal,
+  listPlannedSpecs,
+  missingSecrets,
+  RIGHTS,
+  RULES,
+  type Review,
+} from "./rules.ts";
 import { withSharing } from "./sharing.ts";
 import { withUploadedData } from "../../model/data/project-data.ts";
 import { hasOwnFiles, type ExportTarget } from "../../model/job/export.ts";
@@ -89,8 +98,7 @@ export class Admission {
     const limited = withLongestTime(this.#view.mesh, made.spec);
     const updated = updatedSpec(withSealed(limited, secrets), update);
     const spec = {
-      ...withUploadedData(updated, sweep.data),
-      ...attached,
+      ...withSubmitterFacts(withUploadedData(updated, sweep.data), attached),
       ...defined({ confined, account }),
       trial,
     };
@@ -205,7 +213,9 @@ export class Admission {
   }
 
   #listDenials(spec: JobSpec, submitter: Principal): readonly string[] {
-    return Object.values(RIGHTS).flatMap((check) => check({ view: this.#view, spec, submitter }) ?? []);
+    return listPlannedSpecs(spec).flatMap((one) =>
+      Object.values(RIGHTS).flatMap((check) => check({ view: this.#view, spec: one, submitter }) ?? []),
+    );
   }
 
   #listFaults(spec: JobSpec, submittedBy: string, details: Details = {}): readonly Fault[] {

@@ -1,5 +1,6 @@
 import { feasibility } from "../explain/feasibility.ts";
 import type { Fault } from "../../model/fault.ts";
+import { listComponents, type Sidecar } from "../../model/job/components.ts";
 import type { JobSpec } from "../../model/job/job.ts";
 import type { StateView } from "../../state/state-view.ts";
 
@@ -31,18 +32,30 @@ export class Demands {
 
   check(spec: JobSpec, submittedBy: string): readonly Fault[] {
     if (this.#isGrowing) return [];
-    const { workspace, pool, nodeCount, shape, gpu, spot, nodeLabels, nodeNames, sameLabel, after } = spec;
-    const nodes = [pool, nodeCount, shape, gpu, spot, nodeLabels, nodeNames, sameLabel];
+    const { workspace, after, component } = spec;
+    const nodes = listComponents(spec).map(describeNodes);
     const others = spec.alternatives?.map((one) => ({ ...one, toolkit: null }));
-    const platform = [
-      spec.uploadedEnvironment?.architecture,
-      spec.confined,
-      spec.sharedWorkingDirectory,
-      spec.onOneMachine,
-    ];
-    const demand = JSON.stringify([submittedBy, workspace, after, nodes, platform, others]);
+    const platform = [spec.confined, spec.sharedWorkingDirectory, spec.onOneMachine];
+    // Faults name their components.
+    const names = [component?.name, spec.sidecars?.map(({ name }) => name)];
+    const demand = JSON.stringify([submittedBy, workspace, after, nodes, platform, others, names]);
     const faults = this.#known.get(demand) ?? feasibility(this.#view, spec, submittedBy);
     this.#known.set(demand, faults);
     return faults;
   }
+}
+
+function describeNodes(one: JobSpec | Sidecar): readonly unknown[] {
+  const { pool, nodeCount, shape, gpu, spot, nodeLabels, nodeNames, sameLabel, uploadedEnvironment } = one;
+  return [
+    pool,
+    nodeCount,
+    shape,
+    gpu,
+    spot,
+    nodeLabels,
+    nodeNames,
+    sameLabel,
+    uploadedEnvironment?.architecture,
+  ];
 }

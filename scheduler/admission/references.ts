@@ -1,8 +1,10 @@
 import { isObject, type Entries } from "../../jobfile/merge-patch.ts";
-import { resolveJob } from "../../jobfile/references/resolve-job.ts";
+import { placeFault } from "../../jobfile/components/component-documents.ts";
+import { resolveJob, resolveOne } from "../../jobfile/references/resolve-job.ts";
 import { readSweepFile } from "../../jobfile/sweep/sweep-file.ts";
 import type { Fault } from "../../model/fault.ts";
 import { poolId } from "../../model/ids.ts";
+import { separateComponents } from "../../model/job/component-specs.ts";
 import type { JobSpec } from "../../model/job/job.ts";
 import type { Pools } from "../../model/pool/pool-rules.ts";
 
@@ -12,27 +14,49 @@ import type { Pools } from "../../model/pool/pool-rules.ts";
  *
  * @param parameters those of the sweep whose job it is
  */
-export function checkReferences(
+function checkReferences(
   mesh: Pools,
   job: Entries,
-  parameters: readonly string[] = [],
+  parameters: readonly string[],
+  resolve = resolveJob,
 ): readonly Fault[] {
-  const resolved = resolveJob(job, {
+  const resolved = resolve(job, {
     parameters,
     listPoolVariables: (pools) => pools.flatMap((pool) => listPoolVariables(mesh, pool)),
   });
   return resolved.kind === "faults" ? resolved.faults : [];
 }
 
+/** The same for a plain job, or for the whole job file of one component. */
+export function checkComponentReferences(
+  mesh: Pools,
+  component: string | undefined,
+  job: Entries,
+): readonly Fault[] {
+  return checkReferences(mesh, job, [], resolveOne).map((fault) => placeFault(component, fault));
+}
+
 /** The same for the variables that a rerun or an update gives to a stored job. */
 export function checkChangedReferences(mesh: Pools, before: JobSpec, after: JobSpec): readonly Fault[] {
+  const earlier = new Map(separateComponents(before).map((one) => [one.component?.name, one]));
+  const all = separateComponents(after);
+  const components = after.sidecars && Object.fromEntries(all.map((one) => [one.component?.name ?? "", {}]));
+  return all.flatMap((one) =>
+    checkChanged(mesh, earlier.get(one.component?.name) ?? before, one, components),
+  );
+}
+
+function checkChanged(mesh: Pools, before: JobSpec, after: JobSpec, components?: Entries): readonly Fault[] {
   const old = new Map(before.environment.map(({ name, value }) => [name, value]));
   const { changed = [], same = [] } = Object.groupBy(after.environment, ({ name, value }) =>
     old.get(name) === value ? "same" : "changed",
   );
   const { pool, container, inputDirectories, outputDirectories, secrets = [] } = after;
-  return checkReferences(mesh, {
+  return checkComponentReferences(mesh, after.component?.name, {
     pool,
+    components,
+    ready: after.ready,
+    after: after.after,
     containerSettings: container && {},
     inputDirectories: inputDirectories.map(({ id }) => ({ id })),
     outputDirectories: outputDirectories.map(({ id }) => ({ id })),

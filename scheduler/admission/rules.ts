@@ -2,9 +2,12 @@ import { missingDataSets, projectDataFaults } from "../explain/data-sets.ts";
 import { deadlineFaults } from "../explain/feasibility.ts";
 import { faultsOfFileServers } from "../explain/file-servers.ts";
 import { faultsOfCopies } from "../explain/results.ts";
+import { placeFault, withoutRepeats } from "../../jobfile/components/component-documents.ts";
 import { isOutOfReach, listRivalPrograms } from "../../launch/append-arguments.ts";
 import { isFrozen } from "../../migration/frozen.ts";
 import type { Fault } from "../../model/fault.ts";
+import { jobId } from "../../model/ids.ts";
+import { splitComponents } from "../../model/job/components.ts";
 import { describeCommand } from "../../model/job/describe-command.ts";
 import { runsInPlace } from "../../model/job/in-place.ts";
 import { hasInput, INPUT_TOO_EARLY } from "../../model/job/job-input.ts";
@@ -24,7 +27,7 @@ import type { StateView } from "../../state/state-view.ts";
 import { awaitedFolderFaults } from "./awaited-folders.ts";
 import type { Demands } from "./demands.ts";
 import { inputFaults, inputInPlaceFaults, inputSaveFaults, type Input, type Source } from "./input-faults.ts";
-import { serverFaults } from "./server-faults.ts";
+import { awaitedServerFaults, ownServerFaults } from "./server-faults.ts";
 import { listForeign, thingsOf } from "./workspaces.ts";
 
 /** A job in its final form, with all that the rules may read. */
@@ -45,7 +48,7 @@ interface Claim extends Pick<Review, "view" | "spec"> {
   readonly submitter: Principal;
 }
 
-/** Each gives the reasons for which the submitter may not run the job. */
+/** Each gives the reasons for which the submitter may not run the job. Each component of a job needs all of them. */
 export const RIGHTS = {
   role: ({ submitter: { name, role } }) =>
     mayDo(role, "contributor") ? null : `${name} has the role ${role}, but a job needs the role contributor`,
@@ -69,14 +72,16 @@ export const RULES = {
     return faults.length > 0 ? faults : awaitedFolderFaults(view, spec, submittedBy, links);
   },
   resumeArgs: ({ spec }) => resumeArgsFaults(spec),
-  server: ({ view, spec, links }) => serverFaults(view, spec, links),
+  server: ({ view, spec, links }) => [
+    ...awaitedServerFaults(view, spec, links),
+    ...ofEachComponent(spec, (one) => ownServerFaults(view, one)),
+  ],
   deadline: ({ spec, now }) => deadlineFaults(spec, now),
   timeLimit: ({ view, spec }) => timeLimitFaults(view.mesh, spec),
   priority: ({ view, spec, isPriorityGranted }) => (isPriorityGranted ? [] : priorityFaults(view.mesh, spec)),
-  identity: ({ view, spec }) => identityFaults(view, spec),
+  identity: ({ view, spec }) => ofEachComponent(spec, (one) => identityFaults(view, one)),
   secrets: ({ view, spec }) => [
-    ...missingSecrets(view, spec),
-    ...poolSecretFaults(view, spec),
+    ...ofEachComponent(spec, (one) => [...missingSecrets(view, one), ...poolSecretFaults(view, one)]),
     ...stdinFaults(view, spec),
   ],
   dataSets: ({ view, spec }) => [...missingDataSets(view, spec), ...projectDataFaults(spec)],
@@ -89,6 +94,20 @@ export const CAPACITY_RULES = {
   copies: ({ view, spec }) => faultsOfCopies(view, spec),
   feasibility: ({ demands, spec, submittedBy }) => demands.check(spec, submittedBy),
 } satisfies Record<string, (review: Review) => readonly Fault[]>;
+
+/** The specs that the job's records will have, but for their numbers. */
+export function listPlannedSpecs(spec: JobSpec): readonly JobSpec[] {
+  return splitComponents(spec, jobId(1));
+}
+
+function ofEachComponent(spec: JobSpec, check: (one: JobSpec) => readonly Fault[]): readonly Fault[] {
+  if (spec.sidecars === undefined) return check(spec);
+  return withoutRepeats(
+    listPlannedSpecs(spec).flatMap((one) =>
+      check(one).map((fault) => placeFault(one.component?.name, fault)),
+    ),
+  );
+}
 
 /** A refusal for each personal secret of the job that the user does not hold. */
 export function listForeignPersonal({ mesh }: StateView, user: Principal, spec: JobSpec): readonly string[] {

@@ -1,6 +1,7 @@
 import { isFrozen } from "../../migration/frozen.ts";
 import { defined } from "../../model/defined.ts";
 import { hasCodeFolder, namesJobTemp } from "../../model/job/code-folder.ts";
+import { listComponents } from "../../model/job/components.ts";
 import { findFolderInPlace } from "../../model/job/in-place.ts";
 import type { JobSpec } from "../../model/job/job.ts";
 import { locatePath } from "../../model/job/locate-path.ts";
@@ -46,8 +47,9 @@ function isUpgrading({ mesh }: StateView): boolean {
   return mesh !== null && isFrozen(mesh);
 }
 
+/** The components of a job count as one gang. */
 function isGang(spec: JobSpec): boolean {
-  return (spec.alternatives ?? [spec]).some(({ nodeCount }) => nodeCount > 1);
+  return spec.sidecars !== undefined || (spec.alternatives ?? [spec]).some(({ nodeCount }) => nodeCount > 1);
 }
 
 /** Not if the job runs in place, or saves outside its working directory on each node. */
@@ -99,7 +101,7 @@ interface Survey {
 
 /** Looks at the nodes of the job's pools. */
 function surveyNodes({ nodes, cloud }: StateView, spec: JobSpec): Survey {
-  const pools = new Set((spec.alternatives ?? [spec]).map(({ pool }) => pool));
+  const pools = new Set((spec.alternatives ?? listComponents(spec)).map(({ pool }) => pool));
   const machines = new Set<string | undefined>();
   const withoutNodes = new Set(pools);
   let lack: string | null = null;

@@ -91,7 +91,7 @@ export function refuseForeignDirectives({ path, text, options }: Omit<BatchScrip
 
 function whyStray(word: string): string {
   if (/^(?:hetjob|packjob)$/i.test(word))
-    return "heterogeneous jobs are not supported: submit each component as a job of its own";
+    return "heterogeneous jobs are not supported: write a job file with components:, and submit it with gpumesh job submit";
   if (/^[\u2010-\u2015\u2212]/.test(word)) return `${word} begins with a typographic dash: write --`;
   return `${word} is not an option: write --NAME=VALUE without spaces around =, and quote a value that has spaces`;
 }

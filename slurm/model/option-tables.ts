@@ -98,7 +98,10 @@ const REFUSED: readonly (readonly [Words, advice: string])[] = [
   [{ both: "bb= bbf=" }, "copy the files in the script"],
   [{ both: "help,h usage version,V" }, "it works only as the first argument, and written in full"],
   [{ srun: "multi-prog" }, "let one script choose the program by $SLURM_PROCID"],
-  [{ srun: "het-group,pack-group=" }, "submit each component as a job of its own"],
+  [
+    { srun: "het-group,pack-group=" },
+    "write a job file with components:, and submit it with gpumesh job submit",
+  ],
   [{ srun: "prolog= epilog= task-prolog= task-epilog=" }, "call that program from the script"],
   [{ srun: "x11?" }, "forward a port instead: gpumesh job forward"],
   [{ srun: "async parsable" }, "start srun with &, and end the script with wait"],

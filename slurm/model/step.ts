@@ -72,7 +72,9 @@ export function readStep(words: readonly string[], environment: Environment): St
   const command = options.read(words);
   if (command.length === 0) throw new SlurmError("No command given to execute.");
   if (command.includes(":"))
-    throw new SlurmError("heterogeneous steps are not supported: call srun for each component");
+    throw new SlurmError(
+      "heterogeneous steps are not supported: call srun for each program, or write a job file with components:",
+    );
   return { options, command, environment };
 }
 

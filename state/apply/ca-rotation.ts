@@ -8,7 +8,7 @@ import {
   type ResealSecrets,
   type RetireCa,
 } from "../../model/secrets/ca-rotation.ts";
-import { secretsIn, withValues } from "../../model/secrets/secret.ts";
+import { listAllSecrets, withValues } from "../../model/secrets/secret.ts";
 import { pendingInRotation } from "../ca-rotation.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";
 import type { Mesh } from "../state-view.ts";
@@ -67,7 +67,9 @@ function reseal(state: State, mesh: Mesh, command: ResealSecrets): ApplyResult {
   });
   const changed = <Owner extends { readonly spec: JobSpec }>(owners: Iterable<Owner>): Owner[] =>
     [...owners]
-      .filter(({ spec }) => secretsIn(spec).some((secret) => "sealed" in secret && values.has(secret.sealed)))
+      .filter(({ spec }) =>
+        listAllSecrets(spec).some((secret) => "sealed" in secret && values.has(secret.sealed)),
+      )
       .map((owner) => ({
         ...owner,
         spec: withValues(owner.spec, (secret) =>

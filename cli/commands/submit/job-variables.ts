@@ -1,6 +1,7 @@
 /* The variables and secrets of an unchecked job, which may have each as a list or as a map. */
 import { canonical } from "../../../jobfile/canonical.ts";
-import { isObject, type Entries } from "../../../jobfile/merge-patch.ts";
+import type { Entries } from "../../../jobfile/merge-patch.ts";
+import { listVariables } from "../../../jobfile/variable-list.ts";
 import type { NamedValue } from "../../../model/job/job.ts";
 
 /** The patch that gives the job these variables and secrets. Each replaces the job's variable or secret of its name. */
@@ -22,14 +23,4 @@ export function changeVariables(
 /** The names in a job's `env` or `secrets`. */
 export function listVariableNames(given: unknown): readonly string[] {
   return listVariables(given).map(({ name }) => String(name));
-}
-
-/** A job's `env` or `secrets` as a list of objects with a `name`. */
-export function listVariables(given: unknown): readonly Entries[] {
-  if (!isObject(given))
-    return [given ?? []].flat().map((one: unknown) => (isObject(one) ? one : { name: one }));
-  return Object.entries(given).map(([name, value]) => ({
-    name,
-    ...(isObject(value) ? value : value !== null && { value }),
-  }));
 }

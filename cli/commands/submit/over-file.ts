@@ -1,11 +1,12 @@
 import { canonical, withLongNames } from "../../../jobfile/canonical.ts";
 import { mountOf } from "../../../jobfile/implied.ts";
 import { isObject, type Entries } from "../../../jobfile/merge-patch.ts";
+import { listVariables } from "../../../jobfile/variable-list.ts";
 import type { WorkingDirectory } from "./code/working-directory.ts";
 import { variablesOfOptions, type CommonFlags } from "./common-options.ts";
 import { variablesOf } from "./file-path.ts";
 import { jobProperties, overlayOptions, type JobFlags } from "./job-options.ts";
-import { changeVariables, listVariableNames, listVariables } from "./job-variables.ts";
+import { changeVariables, listVariableNames } from "./job-variables.ts";
 import { changeJob, withSettings } from "./settings.ts";
 
 /**

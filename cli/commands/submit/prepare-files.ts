@@ -1,7 +1,8 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
+import { listComponentFiles } from "../../../jobfile/components/component-files.ts";
 import { namedDependency } from "../../../jobfile/dependency.ts";
-import { sharingOf } from "../../../jobfile/implied.ts";
+import { hasSeveralParts, sharingOf } from "../../../jobfile/implied.ts";
 import { isObject, type Entries } from "../../../jobfile/merge-patch.ts";
 import type { JobFile } from "../../../jobfile/job-file.ts";
 import { given } from "../../../model/defined.ts";
@@ -11,7 +12,7 @@ import { CliError, EXIT } from "../../exit-code.ts";
 import { placeTrials, preferCopy } from "../sweep/trial-place.ts";
 import { withJobNumbers } from "./after-names.ts";
 import { findAwaited } from "./code/awaited-jobs.ts";
-import { findFolderNeed } from "./code/folder-need.ts";
+import { findFolderNeed, joinFolderNeeds } from "./code/folder-need.ts";
 import { withActivation } from "./environment/project.ts";
 import { activeEnvironment } from "./environment/python-environment.ts";
 import { notePlace, type PlaceRequest, type WorkingDirectory } from "./code/working-directory.ts";
@@ -21,7 +22,7 @@ import { withPlace } from "./over-file.ts";
 import { ownSecrets } from "./own-secrets.ts";
 import type { PipelineFile } from "./pipeline-files.ts";
 import { resolveReferences } from "./references.ts";
-import { submissionPreparer } from "./submission.ts";
+import { submissionPreparer, type SubmissionRequest } from "./submission.ts";
 import { findProjectData } from "./data-option.ts";
 
 export interface UploadFlags {
@@ -38,6 +39,12 @@ export type Submission = SubmitOptions & { readonly jobFile: string };
 interface NativeFile {
   readonly written: Entries;
   readonly job: JobFile;
+  /** Its components, the main one first. A plain job is its only one. */
+  readonly programs: readonly Program[];
+}
+
+interface Program extends Pick<NativeFile, "written" | "job"> {
+  readonly component: string | undefined;
 }
 
 /**
@@ -66,17 +73,19 @@ export function filePreparer(
     const numbered = await withJobNumbers(cli, mesh, text, pipeline?.links);
     // Loading the parser takes longer than the rest of a submit, so only files that need it are parsed here.
     const needsParser =
-      /\b(?:command|setup|checkpoint|data|inputsFrom|shared|workingDirectory|workdir)\b/.test(text) ||
+      /\b(?:command|components|setup|checkpoint|data|inputsFrom|shared|workingDirectory|workdir)\b/.test(
+        text,
+      ) ||
       (flags.upload ?? flags.workdir !== undefined) ||
       activeEnvironment(cli) !== null;
     const file = needsParser ? await parseNative(numbered) : null;
-    if (file !== null && "command" in file.written && leavesNodesIdle(file.job))
-      note(cli, "the job's command runs only on the first node; to run it on each node, add everyNode: true");
+    for (const program of file?.programs ?? []) noteIdleNodes(cli, program);
     const request = forPipeline(placeRequest(cli, file, flags), pipeline);
     const { place, attached } = await prepare({
       folder: sweepJob ? preferCopy(cli, request) : request,
-      commandLine: file && commandLineIn(file),
-      hasSetup: file?.job.setup !== undefined,
+      commandLine: file && joinCommandLines(file.programs),
+      hasSetup: file?.programs.some(({ job }) => job.setup !== undefined) === true,
+      plain: given(file ?? undefined, findPlainComponents),
       checkout: file?.job.workdir,
     });
     if (!noted.has(place)) notePlace(cli, place);
@@ -102,34 +111,55 @@ async function parseNative(text: string): Promise<NativeFile | null> {
   const read = readDocument(text);
   if (read.kind === "faults" || !isObject(read.value) || batchAiDocument(read.value) !== null) return null;
   const parsed = parseJobDocument(read.value);
-  return parsed.kind === "job" ? { written: read.value, job: parsed.job } : null;
+  if (parsed.kind === "faults") return null;
+  const { documentsOfComponents } = await import("../../../jobfile/components/component-documents.ts");
+  const [written, documents] = [read.value, documentsOfComponents(read.value)];
+  const programs = listComponentFiles(parsed.job)
+    .map(([component, job]) => ({ component, job, written: documents.get(component ?? "") ?? written }))
+    .toSorted((a, b) => Number(a.job.ready !== undefined) - Number(b.job.ready !== undefined));
+  return { written, job: parsed.job, programs };
+}
+
+function noteIdleNodes(cli: Cli, { component, written, job }: Program): void {
+  if (!("command" in written && leavesNodesIdle(job))) return;
+  const command = component === undefined ? "the job's command" : `the command of component ${component}`;
+  note(cli, `${command} runs only on the first node; to run it on each node, add everyNode: true`);
+}
+
+function findPlainComponents({ job: whole, programs }: NativeFile): SubmissionRequest["plain"] {
+  const plain = programs.filter(({ job }) => job.image === undefined && job.setup === undefined);
+  if (whole.components === undefined || plain.length === 0) return undefined;
+  return {
+    nodes: { pools: listPools(plain), runAs: whole.runAs ?? "" },
+    commandLine: joinCommandLines(plain),
+  };
+}
+
+function listPools(programs: readonly Program[]): readonly string[] {
+  const pools = programs.flatMap(({ job: { pool = "default", alternatives = [] } }) => [
+    pool,
+    ...alternatives.map((patch) => patch["pool"]).filter((name) => typeof name === "string"),
+  ]);
+  return pools.length === 0 ? ["default"] : [...new Set(pools)];
 }
 
 /** A job file needs the caller's folder only for `command`, files that `setup` names, a checkpoint directory or inputs. */
 function placeRequest({ cwd }: Cli, file: NativeFile | null, flags: UploadFlags): PlaceRequest {
   const job: JobFile = file?.job ?? {};
-  const {
-    pool = "default",
-    alternatives = [],
-    runAs = "",
-    checkpoint,
-    inputsFrom = [],
-    workdir: workingDirectory,
-  } = job;
+  const programs = file?.programs ?? [];
+  const { runAs = "", checkpoint, inputsFrom = [], workdir: workingDirectory } = job;
   const { shared, sharedWorkingDirectory } = sharingOf(job);
-  const pools = [
-    pool,
-    ...alternatives.map((patch) => patch["pool"]).filter((name) => typeof name === "string"),
-  ];
   const upload = flags.upload ?? (flags.workdir === undefined ? undefined : true);
-  const need = findFolderNeed(cwd, {
-    command:
-      file !== null && ("command" in file.written || upload === true) ? commandLineIn(file) : undefined,
-    setup: job.setup,
-    workdir: flags.workdir && filePath(flags.workdir, cwd),
-  });
+  const findNeed = (program?: Program) =>
+    findFolderNeed(cwd, {
+      command:
+        program && ("command" in program.written || upload === true) ? commandLineIn(program) : undefined,
+      setup: program?.job.setup,
+      workdir: flags.workdir && filePath(flags.workdir, cwd),
+    });
+  const need = file === null ? findNeed() : joinFolderNeeds(programs.map(findNeed));
   const request = {
-    nodes: { pools, runAs },
+    nodes: { pools: listPools(programs), runAs },
     ...need,
     followLinks: flags.followLinks === true,
     upload,
@@ -138,9 +168,9 @@ function placeRequest({ cwd }: Cli, file: NativeFile | null, flags: UploadFlags)
     resumeFrom: job.resumeFrom,
     inputsFrom,
     ...findAwaited(job),
-    shared: shared ?? ((job.nodes ?? 1) > 1 && !sharedWorkingDirectory ? undefined : false),
+    shared: shared ?? (hasSeveralParts(job) && !sharedWorkingDirectory ? undefined : false),
     exports: given(flags.download ?? job.export, Boolean),
-    inContainer: job.image !== undefined,
+    inContainer: programs.some((one) => one.job.image !== undefined),
   };
   if (workingDirectory !== undefined && upload !== true)
     return { ...request, workdir: workingDirectory, isGuess: false, upload: false };
@@ -162,8 +192,12 @@ function forPipeline(asked: PlaceRequest, pipeline?: PipelineFile): PlaceRequest
   return needsCopy ? { ...request, upload: request.upload ?? true, inputsFrom: [] } : request;
 }
 
+function joinCommandLines(programs: readonly Program[]): string {
+  return programs.map(commandLineIn).join("\n");
+}
+
 /** Toolkits without a command line run a Python script. */
-function commandLineIn({ written: { command }, job }: NativeFile): string {
+function commandLineIn({ written: { command }, job }: Program): string {
   if (command !== undefined) return commandLineOf([command].flat().map(String));
   return (
     (job.customToolkitSettings ?? job.customMpiSettings ?? job.launch?.everyNode)?.commandLine ?? "python3"

@@ -10,6 +10,7 @@ import { withJobNumbers } from "./after-names.ts";
 import { warnOfCalledScripts } from "./called-scripts.ts";
 import { isCatchAll } from "./code/folder-need.ts";
 import { readGitCommit } from "./code/git-commit.ts";
+import type { JobNodes } from "./code/node-folders.ts";
 import { warnOfOutsideLinks } from "./code/outside-links.ts";
 import { findWorkingDirectory, type PlaceRequest, type WorkingDirectory } from "./code/working-directory.ts";
 import type { DownloadFlags } from "./download.ts";
@@ -34,6 +35,8 @@ export interface SubmissionRequest {
   /** The job's command; null for a job file that takes no environment unless it is uploaded. */
   readonly commandLine: string | null;
   readonly hasSetup: boolean;
+  /** The nodes and commands of the components that have neither an image nor a setup; absent if the job has none. */
+  readonly plain?: { readonly nodes: JobNodes; readonly commandLine: string } | undefined;
   readonly isBatchScript?: boolean;
   /** Where to look for the commit, if not in `--workdir`. */
   readonly checkout?: string | undefined;
@@ -59,9 +62,10 @@ export function submissionPreparer(
   const choose = memoize(chooseEnvironment.bind(null, cli, mesh));
   const readCommit = memoize(readGitCommit.bind(null, cli));
   const checkNodes = memoize(warnOfUnknownNodes.bind(null, cli, mesh));
-  return async ({ folder, commandLine, hasSetup, isBatchScript, checkout = flags.workdir ?? "." }) => {
+  return async ({ folder, commandLine, hasSetup, plain, isBatchScript, checkout = flags.workdir ?? "." }) => {
     if (flags.excludeNodes !== undefined) await checkNodes(flags.excludeNodes);
-    const isPlain = !folder.inContainer && !hasSetup;
+    const isPlain = plain !== undefined || (!folder.inContainer && !hasSetup);
+    const inEnvironment = plain ?? { nodes: folder.nodes, commandLine: commandLine ?? "" };
     const toUpload = flags.uploadEnv ? environmentToUpload(cli, isPlain) : undefined;
     // Many options imply a copy, but only the user can ask for one of a home folder.
     const isPrivate = flags.upload !== true && folder.workdir === undefined && isCatchAll(cli.cwd);
@@ -77,11 +81,11 @@ export function submissionPreparer(
     if (folder.followLinks && place.kind !== "copy" && folder.data.length === 0)
       note(cli, "warning: --follow-links has no effect, because the folder is not uploaded: add --upload");
     const data = await planData(project, folder.data, folder.followLinks);
-    const ifMissing = flags.uploadEnv === false ? "ignore" : decideIfMissing(cli, commandLine ?? "");
+    const ifMissing = flags.uploadEnv === false ? "ignore" : decideIfMissing(cli, inEnvironment.commandLine);
     const environment = toUpload
       ? await planEnvironment(toUpload, findJobCode(cli, folder, place))
-      : isPlain && commandLine !== null && (await choose(folder.nodes, ifMissing, isBatchScript));
-    if (isPlain && !toUpload) warnOfInactiveEnvironment(cli, commandLine ?? "");
+      : isPlain && commandLine !== null && (await choose(inEnvironment.nodes, ifMissing, isBatchScript));
+    if (isPlain && !toUpload) warnOfInactiveEnvironment(cli, inEnvironment.commandLine);
     if (!isBatchScript) warnOfCalledScripts(cli, project, commandLine ?? "");
     if (place.kind === "copy" && !toUpload)
       warnOfManifestAbove(cli, resolve(cli.cwd, flags.workdir ?? "."), commandLine ?? "");

@@ -1,4 +1,6 @@
 import { stringify } from "yaml";
+import { joinDocuments } from "../../../jobfile/components/component-documents.ts";
+import { listComponentFiles } from "../../../jobfile/components/component-files.ts";
 import { kindOfFile } from "../../../jobfile/text/file-kind.ts";
 import { parseJobFile } from "../../../jobfile/parse-job-file.ts";
 import { parsePoolFile } from "../../../jobfile/pool-file.ts";
@@ -65,6 +67,10 @@ function validateJob(text: string, { links = [], faults = [] }: Partial<Pipeline
 
 /** The job and each of its alternatives with the defaults that decide where it runs and how it starts. */
 function withMainDefaults({ alternatives, ...job }: JobFile): Entries {
+  if (job.components !== undefined) {
+    const described = listComponentFiles(job).map(([name = "", one]) => [name, describeOne(one)] as const);
+    return joinDocuments(job, new Map(described));
+  }
   const first = describeOne(job);
   const others = alternatives?.map((patch) =>
     patchBetween(first, describeOne(patched(job, patch) as JobFile)),

@@ -2,10 +2,12 @@ import { status } from "@grpc/grpc-js";
 import { LIST_ENTRIES_MAX } from "../../../jobfile/limits.ts";
 import { text } from "../../../jobfile/schema/schema-parts.ts";
 import type { Fault } from "../../../model/fault.ts";
+import { inComponent } from "../../../model/job/component-path.ts";
+import { listComponents } from "../../../model/job/components.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
 import { hideVariables, isCredential } from "../../../model/secrets/hidden-variables.ts";
 import { withMaskedCopies, withoutMaskedPrefix } from "../../../model/secrets/masked-values.ts";
-import { placeOfSecret, withValues } from "../../../model/secrets/secret.ts";
+import { placeOfSecret, withValues, type Secret } from "../../../model/secrets/secret.ts";
 import { seal } from "../../security/sealing.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { isOfFrozenMesh } from "../../state-store/migrating-state.ts";
@@ -18,7 +20,7 @@ export const secretValueSchema = text("a value");
  * secrets. Throws a CallError while the mesh is being created.
  *
  * @param inFile the values in the job file, see `secretValuesOf`
- * @param ofUser the submitting user's own secrets, by name; they take precedence over those of the mesh
+ * @param ofUser the submitting user's own secrets, by name or `inComponent`; they take precedence over those of the mesh
  * @param owner the id of the request that submits the job
  */
 export function withSecrets(
@@ -29,18 +31,22 @@ export function withSecrets(
   owner: string,
 ): JobSpec | readonly Fault[] {
   const faults: Fault[] = [];
-  const sealed = withValues(spec, (secret) => {
+  const sealed = withValues(spec, (secret, component) => {
     const { name } = secret;
+    const own = (one: string): string => inComponent(component, one);
     // A volume may take one of the job's own secrets.
-    const given = "kept" in secret ? (inFile.get(secret.kept) ?? ofUser.get(secret.kept)) : undefined;
-    const value = inFile.get(name) ?? given;
+    const given =
+      "kept" in secret
+        ? (inFile.get(own(secret.kept)) ?? ofUser.get(own(secret.kept)) ?? ofUser.get(secret.kept))
+        : undefined;
+    const value = inFile.get(own(name)) ?? given;
     if (value === undefined) return secret;
     const checked = secretValueSchema.safeParse(value);
     if (checked.success)
       return { sealed: seal(authorityKeyOf(storeOf(context)), { owner, name }, checked.data) };
     const [issue] = checked.error.issues;
     faults.push({
-      path: placeOfSecret(name),
+      path: placeOfSecret(own(name)),
       found: "a value (not shown)",
       allowed: issue?.message ?? "a text",
     });
@@ -70,7 +76,11 @@ export function sealVariables(
 }
 
 /** Throws a CallError for a job whose secrets the nodes could not take. */
-export function checkSecrets(context: Pick<ApiContext, "store">, { secrets = [] }: JobSpec): void {
+export function checkSecrets(context: Pick<ApiContext, "store">, spec: JobSpec): void {
+  for (const { secrets = [] } of listComponents(spec)) checkOwnSecrets(context, secrets);
+}
+
+function checkOwnSecrets(context: Pick<ApiContext, "store">, secrets: readonly Secret[]): void {
   if (secrets.length > LIST_ENTRIES_MAX)
     throw new CallError(
       status.INVALID_ARGUMENT,

@@ -1,6 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
 import { jobFileJsonSchema } from "../../../jobfile/schema/job-file-schema.ts";
+import { faultBesideComponents } from "../../../jobfile/components/component-rules.ts";
 import { parseArray } from "../../../jobfile/array-syntax.ts";
 import { faultOfUnsupported, needsNumber, notSupportedYet } from "../../../jobfile/batch-ai/not-supported.ts";
 import {
@@ -13,6 +14,7 @@ import { resolve } from "../../../jobfile/resolve.ts";
 import type { Fault } from "../../../model/fault.ts";
 import type { JobId } from "../../../model/ids.ts";
 import type { PutOfResource } from "../../../model/resource.ts";
+import { withSubmitterFacts } from "../../../model/job/component-specs.ts";
 import { jobSpec } from "../../../model/job/job-spec.ts";
 import type { ArrayShape, JobSpec } from "../../../model/job/job.ts";
 import { type Link } from "../../../model/job/link.ts";
@@ -242,6 +244,8 @@ async function parse(
       kind: "faults",
       faults: [{ path: "array", found: JSON.stringify(text), allowed: array.allowed }],
     };
+  if (array !== null && job.components !== undefined)
+    return { kind: "faults", faults: [faultBesideComponents("array")] };
   const ofUser = new Map(Object.entries(request.secrets));
   const declared = withSecrets(context, resolve(job), parsed.secretValues, ofUser, requestId);
   if ("length" in declared) return { kind: "faults", faults: declared };
@@ -252,13 +256,10 @@ async function parse(
   const map = requestedItems(storeOf(context).view(), request, spec);
   await authorizeUploads(context, user, [code.code, map.items?.content]);
   const { warning: ofSource, ...resumes } = await resolveResumeFrom(context, spec, array !== null, user);
-  const complete = {
-    ...(await attachData(context, request, spec, user)),
-    ...resumes,
-    ...map,
-    ...code,
-    ...submitterFacts(request, spec, user),
-  };
+  const complete = withSubmitterFacts(
+    { ...(await attachData(context, request, spec, user)), ...resumes, ...map, ...code },
+    submitterFacts(request, spec, user),
+  );
   const pinned = await pinExportedCheckpoint(
     context,
     { requestId, spec: withoutMissingUploads(complete) },

@@ -1,6 +1,8 @@
 import { status } from "@grpc/grpc-js";
 import { z } from "zod";
 import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
+import { hasOwnEnvironment } from "../../../model/job/component-specs.ts";
+import { listComponents } from "../../../model/job/components.ts";
 import { findFolderInPlace } from "../../../model/job/in-place.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
 import { uploadedEnvironment as uploadSchema } from "../../../model/job/job-spec.ts";
@@ -41,8 +43,8 @@ export function submitterFacts(
     throw new CallError(status.INVALID_ARGUMENT, faults.join("; "));
   }
   const { code, submittedFrom, git, pythonEnvironment, uploadedEnvironment } = parsed.data;
-  const hasOwnEnvironment = spec.container !== undefined || spec.setup !== undefined;
-  if (uploadedEnvironment && (!pythonEnvironment || hasOwnEnvironment))
+  const takesNone = listComponents(spec).every(hasOwnEnvironment);
+  if (uploadedEnvironment && (!pythonEnvironment || takesNone))
     throw new CallError(
       status.INVALID_ARGUMENT,
       "uploadedEnvironment requires pythonEnvironment, and cannot be used with a container or setup",
@@ -54,7 +56,7 @@ export function submitterFacts(
   return {
     ...(copiedFrom && { copiedFrom }),
     ...(git && { git: { commit: git.commit, ...(git.dirty && { dirty: true }) } }),
-    ...(pythonEnvironment && !hasOwnEnvironment && { pythonEnvironment }),
+    ...(pythonEnvironment && !takesNone && { pythonEnvironment }),
     ...(uploadedEnvironment && { uploadedEnvironment: { ...uploadedEnvironment, owner: user.name } }),
   };
 }

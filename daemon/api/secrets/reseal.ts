@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { isLive } from "../../../model/job/job.ts";
-import { secretsIn } from "../../../model/secrets/secret.ts";
+import { listAllSecrets } from "../../../model/secrets/secret.ts";
 import type { StateView } from "../../../state/state-view.ts";
 import {
   KEPT_OWNER,
@@ -47,7 +47,7 @@ function sealedValues(view: StateView): ReadonlyMap<string, Label> {
   for (const { name, sealed } of view.mesh?.subscriptions ?? [])
     labels.set(sealed, { owner: SUBSCRIPTION_OWNER, name });
   for (const { requestId, spec } of [...view.jobs.values().filter(isLive), ...view.arrays()])
-    for (const secret of secretsIn(spec))
+    for (const secret of listAllSecrets(spec))
       if ("sealed" in secret) labels.set(secret.sealed, { owner: ownerOfJob(requestId), name: secret.name });
   for (const { requestId, secrets = [] } of view.sweeps.values())
     for (const { name, sealed } of secrets) labels.set(sealed, { owner: ownerOfJob(requestId), name });

@@ -42,6 +42,14 @@ export function findFolderNeed(cwd: string, { command, setup, workdir }: JobComm
   return { workdir: isGuess ? filePath(".", folder) : undefined, isGuess, named, commandLines };
 }
 
+/** The need of several programs that run in one folder. */
+export function joinFolderNeeds(needs: readonly FolderNeed[]): FolderNeed {
+  const sure = needs.find(({ workdir, isGuess }) => workdir !== undefined && !isGuess);
+  const { workdir, isGuess = false } = sure ?? needs.find((need) => need.isGuess) ?? {};
+  const named = needs.flatMap((need) => need.named);
+  return { workdir, isGuess, named, commandLines: needs.flatMap((need) => need.commandLines) };
+}
+
 function isInProject(folder: string): boolean {
   if (isCatchAll(folder)) return false;
   return PROJECT_FILES.some((name) => existsSync(join(folder, name))) || isInProject(dirname(folder));

@@ -1,0 +1,66 @@
+import type { Fault } from "../../model/fault.ts";
+import { COMPONENTS_MAX } from "../../model/job/components.ts";
+import type { Entries } from "../merge-patch.ts";
+import type { DocumentView, Report } from "../text/document-view.ts";
+
+const ONE_SIZE = "one fixed size for each component";
+
+/** What a job with components cannot have, with what to write instead. */
+const NOT_WITH_COMPONENTS = {
+  array: "a sweep whose job has these components (docs/jobs/sweeps.md)",
+  alternatives: `${ONE_SIZE}; for one of several kinds of GPU, write gpu: A100|H100`,
+  minNodeCount: `${ONE_SIZE}, such as nodes: 2`,
+  totalGpus: `${ONE_SIZE}, such as nodes: 2 and gpus: 8`,
+  moveUpAfter: `${ONE_SIZE}; remove moveUpAfter`,
+};
+
+type Refused = keyof typeof NOT_WITH_COMPONENTS;
+
+export function isRefusedBesideComponents(property: string): property is Refused {
+  return Object.hasOwn(NOT_WITH_COMPONENTS, property);
+}
+
+export function faultBesideComponents(property: Refused): Fault {
+  const [path, what] = property === "minNodeCount" ? ["nodes", "a range of nodes"] : [property, property];
+  return { path, found: `${what} in a job with components`, allowed: NOT_WITH_COMPONENTS[property] };
+}
+
+/** The rules for one result of `documentsOfComponents`. */
+export function componentRules(job: DocumentView, report: Report): void {
+  if (!job.has("components")) return;
+  const faults = job.names.filter(isRefusedBesideComponents).map(faultBesideComponents);
+  for (const { path, found, allowed } of faults) report(path, found, allowed);
+  if (job.text("spot") === "prefer")
+    report("spot", '"prefer" in a job with components', "only or never, or no spot for any machine");
+}
+
+/** The faults of the components together. @param documents from `documentsOfComponents` */
+export function faultsOfWhole(
+  job: Entries,
+  count: number,
+  documents: ReadonlyMap<string, Entries>,
+): readonly Fault[] {
+  const faults: Fault[] = [];
+  const report: Report = (path, found, allowed) => void faults.push({ path, found, allowed });
+  if (count > COMPONENTS_MAX)
+    report(
+      "components",
+      `${count} components`,
+      `at most ${COMPONENTS_MAX}; for many copies of one, set its nodes`,
+    );
+  if (count < 2)
+    report(
+      "components",
+      count === 0 ? "no component" : "one component",
+      "2 or more; write the properties of a single program at the top level",
+    );
+  if (job["ready"] !== undefined)
+    report("ready", "ready for a whole job with components", "ready inside each component that is a server");
+  else if (count > 1 && documents.size === count && documents.values().every(({ ready }) => ready))
+    report(
+      "components",
+      "only servers, so the job would never succeed",
+      "at least one component without ready, whose end ends the job; submit a server that should live on as a job of its own",
+    );
+  return faults;
+}
