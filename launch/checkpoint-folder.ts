@@ -1,17 +1,35 @@
 import type { Expander } from "../model/text/expand.ts";
 import type { CheckpointFolder, LaunchInput, LaunchRefused } from "./launch-input.ts";
 import { isWithin } from "./layout.ts";
+import type { JobSpec } from "../model/job/job.ts";
+import { borrowsCode } from "./shared-folder.ts";
 
 /**
  * The job's checkpoint directory on this node; null if it has none. Outside the attempt's folder it must be shared by
  * the nodes: a volume is, and admission has proven it for an automatic checkpoint.
+ * A sidecar has the directory of its main component, if it can reach that.
  */
 export function checkpointFolder(
-  { spec: { checkpoint }, paths }: LaunchInput,
+  input: LaunchInput,
   workingDirectory: string,
   expander: Expander,
 ): CheckpointFolder | LaunchRefused | null {
+  const { main } = input.attempt;
+  const checkpoint = main?.checkpoint ?? input.spec.checkpoint;
   if (checkpoint === undefined) return null;
+  const folder = locateFolder(checkpoint, input, workingDirectory, expander);
+  if (main === undefined || folder.kind === "shared") return folder;
+  const isReached =
+    folder.kind === "replicated" && borrowsCode(input) && isWithin(folder.path, workingDirectory);
+  return isReached ? folder : null;
+}
+
+function locateFolder(
+  checkpoint: NonNullable<JobSpec["checkpoint"]>,
+  { paths }: LaunchInput,
+  workingDirectory: string,
+  expander: Expander,
+): CheckpointFolder | LaunchRefused {
   const found = expander.path(checkpoint.path, "checkpoint.path");
   if (found.kind === "refused") return found;
   const whole = found.text.startsWith("/") ? found.text : `${workingDirectory}/${found.text}`;

@@ -3,15 +3,16 @@ import { VARIABLES_LENGTH_MAX } from "../model/text/environment-limits.ts";
 import { expander, toDefinition } from "../model/text/expand.ts";
 import type { Definition, Expanded, Expander } from "../model/text/expand.ts";
 import { dropOwnEntry } from "../model/text/search-paths.ts";
+import { mainId } from "../model/job/components.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import { rankCount, ranksOfPart } from "../model/job/ranks.ts";
 import { declaresSaveOnNotice } from "../model/job/saves-on-notice.ts";
-import { addressVariable, serverPort } from "../model/job/server.ts";
+import { addressVariable, hasPort, serverPort } from "../model/job/server.ts";
 import { checkpointFolder } from "./checkpoint-folder.ts";
 import { hostAndPort, hostOf, partAt } from "./gang.ts";
 import { gpuEnvironment, sharingSettings } from "./gpu.ts";
 import type { CheckpointFolder, LaunchInput, LaunchRefused } from "./launch-input.ts";
-import { CODE_FOLDER_NAME, hasEmptyFolder, layoutOf } from "./layout.ts";
+import { CODE_FOLDER_NAME, findFirstJob, hasEmptyFolder, layoutOf } from "./layout.ts";
 import { hasCodeFolder } from "../model/job/code-folder.ts";
 import type { Layout } from "./layout.ts";
 import { mpiEnvironment } from "./mpi.ts";
@@ -197,10 +198,11 @@ function gangFacts(input: LaunchInput, layout: Layout): Readonly<Record<string, 
   const master = hostAndPort(head, attempt.launch.rendezvousPort);
   return {
     [ATTEMPT_TOKEN_VARIABLE]: attempt.launch.token,
-    GPUMESH_JOB_ID: String(input.job),
+    GPUMESH_JOB_ID: String(mainId({ id: input.job, spec })),
     GPUMESH_JOB_NAME: spec.name,
+    ...(spec.component && { GPUMESH_COMPONENT: spec.component.name }),
     ...(input.paths.meshId && {
-      GPUMESH_RUN_ID: `${input.paths.meshId}-${spec.resumes?.first ?? input.job}`,
+      GPUMESH_RUN_ID: `${input.paths.meshId}-${findFirstJob(input)}`,
     }),
     ...arrayFacts(spec),
     ...(spec.git && { GPUMESH_GIT_COMMIT: `${spec.git.commit}${spec.git.dirty ? "-dirty" : ""}` }),
@@ -270,7 +272,7 @@ function arrayFacts({ member }: JobSpec): Readonly<Record<string, string>> {
 function serverFacts({ spec, attempt }: LaunchInput): Readonly<Record<string, string>> {
   const { addresses = [] } = attempt;
   return {
-    ...(spec.ready !== undefined && { PORT: String(serverPort(attempt)) }),
+    ...(hasPort(spec) && { PORT: String(serverPort(attempt)) }),
     ...Object.fromEntries(addresses.map(({ name, address }) => [addressVariable(name), address])),
   };
 }

@@ -1,5 +1,5 @@
 import { isUnderMpirun, rankCount, ranksOfPart, tasksOfPart } from "../model/job/ranks.ts";
-import { serverPort } from "../model/job/server.ts";
+import { hasPort, serverPort } from "../model/job/server.ts";
 import { usesFramework } from "../model/job/toolkit.ts";
 import { withHiddenValues } from "../model/secrets/hidden-variables.ts";
 import { namesOfSecrets } from "../model/secrets/secret.ts";
@@ -131,7 +131,7 @@ function tasksOf(input: LaunchInput, node: NodeEnvironment, line: string): reado
 /** The ranks meet on the first node, and a server listens there. */
 function portsOf(input: LaunchInput): readonly number[] {
   const { spec, attempt, partIndex } = input;
-  const served = spec.ready === undefined ? [] : [serverPort(attempt)];
+  const served = hasPort(spec) ? [serverPort(attempt)] : [];
   const rendezvous = partIndex === 0 ? [attempt.launch.rendezvousPort, ...served] : [];
   if (usesFramework(spec.toolkit, "tensorflow"))
     return [...rendezvous, ...tensorFlowPorts(input, { serverCount: 0 })];

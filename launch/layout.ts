@@ -1,4 +1,6 @@
 import type { LaunchInput, NodePaths } from "./launch-input.ts";
+import { mainId } from "../model/job/components.ts";
+import type { JobId } from "../model/ids.ts";
 import { hasCodeFolder, namesJobTemp, startsEmpty } from "../model/job/code-folder.ts";
 
 /** The folders and files of an attempt on one node. */
@@ -77,6 +79,11 @@ export function tmpFolderName({ spec, attempt }: Pick<LaunchInput, "spec" | "att
 /** Whether `./work` of an empty working directory is `$GPUMESH_JOB_TEMP`. A job that names the one may mean the other. */
 function containsJobTemp(input: Pick<LaunchInput, "spec" | "attempt">): boolean {
   return hasEmptyFolder(input) && !input.spec.shared && namesJobTemp(input.spec);
+}
+
+/** The number that all components of a job have in common with each other, and with the jobs that it resumes. */
+export function findFirstJob({ job, spec, attempt }: Pick<LaunchInput, "job" | "spec" | "attempt">): JobId {
+  return attempt.main?.firstJob ?? spec.resumes?.first ?? mainId({ id: job, spec });
 }
 
 /** Whether the path is the folder or lies below it. Both are normalised. */

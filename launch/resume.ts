@@ -1,3 +1,4 @@
+import { findResumption } from "../model/job/resumption.ts";
 import type { Toolkit } from "../model/job/toolkit.ts";
 import { appendArguments } from "./append-arguments.ts";
 import type { CheckpointFolder, LaunchInput } from "./launch-input.ts";
@@ -25,15 +26,15 @@ export function planResumption(
   { spec, attempt }: LaunchInput,
   checkpoint: CheckpointFolder | null,
 ): Resumption {
-  const { toolkit, resumes } = spec;
+  const { toolkit } = spec;
   const words = spec.resumeArgs?.trim() ?? "";
   const told = (text: string): Toolkit => (words === "" ? toolkit : withWords(toolkit, text));
   const marked = spec.checkpointMark === undefined ? "" : EXPORT_MARKED;
-  if (attempt.startsOver ?? attempt.from?.isOnlyBeside) return { toolkit, prelude: "", check: null };
-  if ((attempt.from ?? spec.resumeBucket) !== undefined)
+  const resumption =
+    attempt.main === undefined ? findResumption(spec, attempt) : checkpoint && attempt.main.resumes;
+  if (resumption === "restored")
     return { toolkit: told(words), prelude: `export ${RESUMED}=1; ${marked}`, check: null };
-  if (checkpoint?.kind !== "shared" || (attempt.previous === null && resumes === undefined))
-    return { toolkit, prelude: "", check: null };
+  if (checkpoint?.kind !== "shared" || resumption !== "ifFound") return { toolkit, prelude: "", check: null };
   return {
     toolkit: told(`\${${RESUMED}:+${words}}`),
     prelude: `[ ! -e ${FOUND} ] || export ${RESUMED}=1; ${marked}`,

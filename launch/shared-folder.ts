@@ -1,4 +1,6 @@
+import { isSidecar } from "../model/job/components.ts";
 import type { Attempt, JobSpec } from "../model/job/job.ts";
+import type { LaunchInput } from "./launch-input.ts";
 import { CODE_FOLDER_NAME, hasEmptyFolder } from "./layout.ts";
 
 /** The folder's name in the attempt's folder. */
@@ -14,9 +16,26 @@ export function isFolderOfFirstNode(spec: JobSpec, attempt: Pick<Attempt, "parts
   );
 }
 
-/** Whether other nodes use the first one's folder `code`. */
+/** Whether several parts use one folder `code`: that of the first node of the job, or of its main component. */
 export function sharesCode(spec: JobSpec, attempt: Pick<Attempt, "parts">): boolean {
-  return attempt.parts.length > 1 && spec.sharedWorkingDirectory === true;
+  return (attempt.parts.length > 1 || spec.component !== undefined) && spec.sharedWorkingDirectory === true;
+}
+
+type JobPart = Pick<LaunchInput, "spec" | "attempt" | "partIndex">;
+
+/** Whether the part uses the folder `code` of another part. */
+export function borrowsCode(part: JobPart): boolean {
+  return sharesCode(part.spec, part.attempt) && (part.partIndex > 0 || isSidecar(part));
+}
+
+/** Whether other parts use the folder `code` of this one. */
+export function lendsCode(part: JobPart): boolean {
+  return sharesCode(part.spec, part.attempt) && !borrowsCode(part);
+}
+
+/** The node of the part that lends its folder. */
+export function findCodeNode({ main, parts }: Attempt): string {
+  return main?.node ?? parts[0]?.node ?? "";
 }
 
 /** The folder that the job's nodes share, as a template; null if they share none. */

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { IMAGE_BLAMES } from "./job/blame.ts";
-import { nodeId, poolId, session } from "./ids.ts";
+import { jobId, nodeId, poolId, session } from "./ids.ts";
 import { areLabels } from "./node/node-label.ts";
 import { NODE_LOSS_RULES, type Attempt, type JobSpec } from "./job/job.ts";
 import { jobSpec } from "./job/job-spec.ts";
@@ -312,6 +312,22 @@ const progress = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("lost"), reason: text }),
 ]);
 
+const jobNumber = z.int().min(1).transform(jobId);
+const token = z.string().min(16).max(256);
+
+/** What the nodes of a sidecar know of its job's main component. */
+const mainComponent = z.object({
+  /** Its first node, which has the job's folder. */
+  node: name.transform(nodeId),
+  /** The first job of the chain that it resumes, whose paths it has; absent for none. */
+  firstJob: jobNumber.exactOptional(),
+  checkpoint: jobSpec.shape.checkpoint,
+  /** It begins with a checkpoint that its node restores, or with whatever a directory on shared storage has. */
+  resumes: z.enum(["restored", "ifFound"]).exactOptional(),
+  /** It runs the sidecar's setup in the sidecar's image, so the job's folder has the files that this setup writes. */
+  hasSameSetup: z.literal(true).exactOptional(),
+});
+
 export const attempt = z.object({
   /** 1, 2, 3, ... */
   number: z.int().min(1),
@@ -339,7 +355,7 @@ export const attempt = z.object({
     /** TCP port on the first node for the ranks' rendezvous. */
     rendezvousPort: z.int().min(1).max(65_535),
     /** Secret that `gpumesh-rsh` must present. Followed by the node's name, it marks every process of the attempt. */
-    token: z.string().min(16).max(256),
+    token,
   }),
   /** Fixed when the attempt is placed, so that its nodes and every leader apply the same rule until it ends. */
   onNodeLost: z.enum(NODE_LOSS_RULES),
@@ -355,7 +371,11 @@ export const attempt = z.object({
   refreshImage: z.literal(true).exactOptional(),
   /** The checkpoint with which it begins; absent for none. */
   from: checkpointRecord.exactOptional(),
-  /** These nodes are on the machine of the first, so they use its shared folder, which is in `jobsDir`, without a mount. */
+  /** Only in a sidecar. */
+  main: mainComponent.exactOptional(),
+  /** In a main component: the parts of its sidecars that use its folder without a mount, with their attempts' tokens. */
+  nearSidecars: z.array(z.object({ job: jobNumber, node: name, token })).exactOptional(),
+  /** These nodes are on the machine that has the shared folder, so they use that folder, which is in `jobsDir`, without a mount. */
   sameMachine: z.object({ nodes: z.array(name).max(GANG_NODES_MAX), jobsDir: text }).exactOptional(),
   /** Its program makes the checkpoint directory itself, so an empty one is removed. */
   omitsDirectory: z.literal(true).exactOptional(),

@@ -9,11 +9,13 @@ export interface JobView {
   readonly mounts: readonly ViewMount[];
 }
 
-interface ViewMount extends FolderMount {
+export interface ViewMount extends FolderMount {
   /** A later mount on the source must reach a container that runs already. */
   readonly receivesMounts?: boolean;
   /** For a target that several jobs have: where it leads outside them. That link stays. */
   readonly outside?: string;
+  /** The target belongs to another part, so programs outside get no link from this one. */
+  readonly isUnlinked?: boolean;
 }
 
 /** The daemon's own path for one that the commands see. */
@@ -28,7 +30,7 @@ export function pathOnNode(path: string, view: JobView | undefined): string {
  */
 export async function linkView({ root, mounts }: JobView): Promise<void> {
   await mkdir(root, { recursive: true, mode: 0o755 });
-  for (const { source, target, outside = source } of mounts) {
+  for (const { source, target, outside = source } of mounts.filter(({ isUnlinked }) => !isUnlinked)) {
     await rm(target, { force: true });
     await symlink(outside, target).catch((error: unknown) => {
       if (!hasErrorCode(error, "EEXIST")) throw error;

@@ -13,7 +13,13 @@ export interface MissingTool {
 
 type Needs = Pick<
   JobSpec,
-  "volumes" | "sharedWorkingDirectory" | "onOneMachine" | "nodeCount" | "resumeBucket" | "container"
+  | "volumes"
+  | "sharedWorkingDirectory"
+  | "onOneMachine"
+  | "nodeCount"
+  | "component"
+  | "resumeBucket"
+  | "container"
 >;
 
 /** The kinds in a node's facts that the job needs. */

@@ -19,6 +19,11 @@ export interface NoteReadiness {
   readonly failure?: string;
 }
 
+/** Whether the job gets a `$PORT`. Each component does, because the others have its address. */
+export function hasPort({ ready, component }: Pick<JobSpec, "ready" | "component">): boolean {
+  return ready !== undefined || component !== undefined;
+}
+
 /** `$PORT`. Usually it follows from the rendezvous port, so the next servers get others. */
 export function serverPort(attempt: Pick<Attempt, "launch" | "serverPort">): number {
   return attempt.serverPort ?? attempt.launch.rendezvousPort + PORT_OFFSET;

@@ -77,9 +77,11 @@ export function whyNotSharing(
   return volumes.find(({ kind }) => kind === SHARED_KIND)?.missing ?? "";
 }
 
-/** Whether the job's other nodes work in the folder of its first. */
-export function needsSharing(spec: Pick<JobSpec, "sharedWorkingDirectory" | "nodeCount">): boolean {
-  return spec.sharedWorkingDirectory === true && spec.nodeCount > 1;
+/** Whether the job's other nodes or components work in the folder of its first node. */
+export function needsSharing(
+  spec: Pick<JobSpec, "sharedWorkingDirectory" | "nodeCount" | "component">,
+): boolean {
+  return spec.sharedWorkingDirectory === true && (spec.nodeCount > 1 || spec.component !== undefined);
 }
 
 export function isOfPool({ path }: Pick<Volume, "path">): boolean {

@@ -1,4 +1,6 @@
-import type { Attempt, JobRecord, Part } from "../../model/job/job.ts";
+import { defined } from "../../model/defined.ts";
+import type { Attempt, JobRecord, JobSpec, Part } from "../../model/job/job.ts";
+import { findResumption } from "../../model/job/resumption.ts";
 import { serverAddress, serverPort } from "../../model/job/server.ts";
 import { chooseServerPort } from "../servers.ts";
 import type { State } from "../state.ts";
@@ -12,11 +14,12 @@ export interface Placed {
 /** Adds to the attempts of one job, the main component's first, what their nodes must know of each other. */
 export function linkAttempts(state: State, placed: readonly Placed[]): readonly Placed[] {
   const ports: number[] = [];
+  const codePart = placed[0]?.attempt.parts[0];
   const withPorts = placed.map(({ job, attempt }) => {
     const own = {
       ...attempt,
       ...chooseServerPort(state, job.spec, attempt, ports),
-      ...(job.spec.sharedWorkingDirectory && findSameMachine(state, attempt.parts)),
+      ...(job.spec.sharedWorkingDirectory && codePart && findSameMachine(state, codePart, attempt.parts)),
     };
     ports.push(serverPort(own));
     return { job, attempt: own };
@@ -24,17 +27,46 @@ export function linkAttempts(state: State, placed: readonly Placed[]): readonly 
   const addresses = withPorts.flatMap(({ job: { spec }, attempt }) =>
     spec.component ? { name: spec.component.name, address: serverAddress(attempt) } : [],
   );
-  if (addresses.length === 0) return withPorts;
+  const [main, ...sidecars] = withPorts;
+  if (main === undefined || codePart === undefined || addresses.length === 0) return withPorts;
   return withPorts.map(({ job, attempt }) => ({
     job,
-    attempt: { ...attempt, addresses: [...(attempt.addresses ?? []), ...addresses] },
+    attempt: {
+      ...attempt,
+      addresses: [...(attempt.addresses ?? []), ...addresses],
+      ...(job === main.job ? describeSidecars(sidecars) : describeMain(main, codePart, job.spec)),
+    },
   }));
 }
 
-function findSameMachine(state: State, parts: readonly Part[]): Pick<Attempt, "sameMachine"> {
-  const [first, ...others] = parts.flatMap(({ node }) => state.nodes.get(node) ?? []);
-  const machine = first?.facts?.machine;
+function describeSidecars(sidecars: readonly Placed[]): Pick<Attempt, "nearSidecars"> {
+  const nearSidecars = sidecars.flatMap(({ job, attempt: { sameMachine, launch } }) =>
+    (sameMachine?.nodes ?? []).map((node) => ({ job: job.id, node, token: launch.token })),
+  );
+  return nearSidecars.length === 0 ? {} : { nearSidecars };
+}
+
+function describeMain(
+  { job: { spec }, attempt }: Placed,
+  { node }: Part,
+  sidecar: JobSpec,
+): Pick<Attempt, "main" | "omitsDirectory"> {
+  const hasSameSetup = spec.setup === sidecar.setup && spec.container?.image === sidecar.container?.image;
+  const main = defined({
+    node,
+    firstJob: spec.resumes?.first,
+    checkpoint: spec.checkpoint,
+    resumes: findResumption(spec, attempt),
+    hasSameSetup: hasSameSetup || undefined,
+  });
+  return defined({ main, omitsDirectory: attempt.omitsDirectory });
+}
+
+/** @param codePart has the job's shared folder */
+function findSameMachine(state: State, codePart: Part, parts: readonly Part[]): Pick<Attempt, "sameMachine"> {
+  const machine = state.nodes.get(codePart.node)?.facts?.machine;
   if (machine === undefined) return {};
+  const others = parts.filter((part) => part !== codePart).flatMap(({ node }) => state.nodes.get(node) ?? []);
   const nodes = others.filter(({ facts }) => facts?.machine?.id === machine.id).map(({ id }) => id);
   return nodes.length === 0 ? {} : { sameMachine: { nodes, jobsDir: machine.jobsDir } };
 }

@@ -17,7 +17,7 @@ import {
   USAGE_FOLDER_NAME,
 } from "../../../launch/layout.ts";
 import { hasCodeFolder } from "../../../model/job/code-folder.ts";
-import { isFolderOfFirstNode, SHARED_FOLDER_NAME } from "../../../launch/shared-folder.ts";
+import { borrowsCode, isFolderOfFirstNode, SHARED_FOLDER_NAME } from "../../../launch/shared-folder.ts";
 import type { FilePiece } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
 import type { JobFiles } from "../../../proto/gen/gpumesh/v1/JobFiles.ts";
 import { describeDenial, describeUpload, type WrittenFolder } from "../../artifacts/results/made-results.ts";
@@ -65,8 +65,8 @@ const DAEMON_NAMES = [...TRACES, ...CODE_RECORDS, REMOTE_FOLDER_NAME, "volume-lo
 export const unpackedMark = (folder: string): string => `${folder}.unpacked`;
 
 /** Whether the part uses the first node's copy of the code. That node alone fills, saves, lists and cleans it. */
-export function isCodeLinked({ spec, partIndex }: AssignedEntry, attemptDir: string): boolean {
-  return spec.sharedWorkingDirectory === true && partIndex > 0 && isLink(join(attemptDir, CODE_FOLDER_NAME));
+export function isCodeLinked(entry: AssignedEntry, attemptDir: string): boolean {
+  return borrowsCode(entry) && isLink(join(attemptDir, CODE_FOLDER_NAME));
 }
 
 /** Where the attempts of this node have their files. */
@@ -110,7 +110,7 @@ export function writtenFolders(places: JobPlaces, entry: AssignedEntry) {
   if (isCodeLinked(entry, dir)) return { ...written, ofMesh };
   const code = { name: CODE_FOLDER_NAME, path: join(dir, CODE_FOLDER_NAME) };
   // `joinAttemptFolder` has put this folder in the place of the link.
-  if (hasEmptyFolder(entry) && entry.spec.shared && entry.partIndex > 0) folders.unshift(code);
+  if (hasEmptyFolder(entry) && entry.spec.shared && borrowsCode(entry)) folders.unshift(code);
   else if (hasCodeFolder(entry.spec))
     folders.unshift({
       ...code,

@@ -1,13 +1,14 @@
 import { afterEach, expect, it, vi } from "vitest";
+import type { JobSpec } from "../../../model/job/job.ts";
 import type { Executor } from "../../executor/executor.ts";
 import { assignedEntry, cleanUp, temporaryFolder } from "../testing/agent.fixture.ts";
 import { GangStop } from "./gang-stop.ts";
 
 afterEach(cleanUp);
 
-async function stopOf(nodes: number) {
+async function stopOf(nodes: number, more: Partial<JobSpec> = {}) {
   const handle = { id: "12.1", dir: temporaryFolder(), token: "0123456789abcdef" };
-  const { attempt } = await assignedEntry();
+  const { attempt, spec } = await assignedEntry();
   const parts = Array.from({ length: nodes }, () => attempt.parts[0]!);
   const saving = new Set(["task-0", "rsh-1"]);
   const holds: boolean[] = [];
@@ -16,7 +17,7 @@ async function stopOf(nodes: number) {
     haveSaversEnded: (_: unknown, name: string) => !saving.has(name),
   } as unknown as Executor;
   const context = { executor, onActivity: vi.fn<() => void>(), log: () => undefined };
-  const entry = { attempt: { ...attempt, parts } };
+  const entry = { attempt: { ...attempt, parts }, spec: { ...spec, ...more } };
   const commands = { ofJob: () => ["task-0", "rsh-1"], watching: new AbortController().signal };
   const stop = new GangStop(context, entry, handle, commands);
   return { stop, saving, holds, context };
@@ -38,4 +39,11 @@ it("a job on one node needs no word from the leader", async () => {
   await stop.begin(false);
   saving.clear();
   await expect.poll(() => holds).toEqual([true, false]);
+});
+
+it("a component on one node tells the leader too, because its job's servers wait for it", async () => {
+  const { stop, saving, holds } = await stopOf(1, { component: { name: "train" } });
+  await stop.begin(false);
+  saving.clear();
+  await expect.poll(() => [holds, stop.haveSaversEnded]).toEqual([[true, false], true]);
 });

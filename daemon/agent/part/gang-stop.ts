@@ -15,12 +15,14 @@ export class GangStop {
   readonly #handle: PartHandle;
   readonly #commands: Pick<PartCommands, "ofJob" | "watching">;
   readonly #isAlone: boolean;
+  /** Its job's servers wait for it too. */
+  readonly #isComponent: boolean;
   #begun: Promise<unknown> | null = null;
   #haveSaversEnded = false;
 
   constructor(
     context: Pick<PartContext, "executor" | "onActivity" | "log">,
-    { attempt }: Pick<AssignedEntry, "attempt">,
+    { attempt, spec }: Pick<AssignedEntry, "attempt" | "spec">,
     handle: PartHandle,
     commands: Pick<PartCommands, "ofJob" | "watching">,
   ) {
@@ -28,6 +30,7 @@ export class GangStop {
     this.#handle = handle;
     this.#commands = commands;
     this.#isAlone = attempt.parts.length === 1;
+    this.#isComponent = spec.component !== undefined;
   }
 
   /** Whether the leader must know that this node's savers have ended. */
@@ -53,7 +56,8 @@ export class GangStop {
     const hasEnded = (name: string): boolean => this.#context.executor.haveSaversEnded(this.#handle, name);
     while (!this.#commands.watching.aborted && !this.#commands.ofJob().every(hasEnded))
       await sleep(LOOK_EVERY_MS, undefined, { ref: false });
-    if (this.#isAlone) return this.#hold(false);
+    if (this.#isAlone) this.#hold(false);
+    if (this.#isAlone && !this.#isComponent) return;
     this.#haveSaversEnded = true;
     this.#context.onActivity?.();
   }

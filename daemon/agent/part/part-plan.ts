@@ -13,7 +13,12 @@ import {
   REMOTE_FOLDER_NAME,
   tmpFolderName,
 } from "../../../launch/layout.ts";
-import { isFolderOfFirstNode, SHARED_FOLDER_NAME, sharesCode } from "../../../launch/shared-folder.ts";
+import {
+  borrowsCode,
+  findCodeNode,
+  isFolderOfFirstNode,
+  SHARED_FOLDER_NAME,
+} from "../../../launch/shared-folder.ts";
 import { ncclFiles } from "../../../launch/nccl.ts";
 import { isLabel } from "../../../launch/nccl-interface.ts";
 import type { NetworkInterface } from "../../../model/node/inventory.ts";
@@ -36,7 +41,7 @@ import { findUser, hasDaemonRights, runAs, userOfJob } from "../../executor/run-
 import type { AssignedEntry } from "../ledger.ts";
 import { attemptKey, entryKey } from "../ledger.ts";
 import type { CommandLog } from "../../artifacts/logs/output-file.ts";
-import { findNeighbourDir, makePartToken } from "./neighbours.ts";
+import { findNeighbourDir, makePartToken, nameCodeAttempt } from "./neighbours.ts";
 import type { PartContext } from "./part-context.ts";
 import { planStablePaths, withSetupLayer, type StablePaths } from "./stable-paths.ts";
 import { planProjectData, type ProjectCopy } from "./plan-project-data.ts";
@@ -61,7 +66,7 @@ export interface PartPlan extends Omit<StablePaths, "view"> {
   readonly tmpName: string;
   /** The path by which the job finds the attempt's own folder on each of its nodes. */
   readonly commonDir: string;
-  /** Where this node has the attempt folder of the job's first. */
+  /** Where it has the attempt folder with the job's shared working directory; its own if it borrows none. */
   readonly firstDir: string;
   /** The uid of its user; null for the daemon's own. */
   readonly owner: number | null;
@@ -94,7 +99,7 @@ export function planPart(
   const { attempt, deniedDevices, gpus, refusal } = constrainGpus(entry, nodeGpus, migFiles);
   const dir = join(context.jobsDir, entryKey(entry));
   const node = attempt.parts[partIndex]?.node ?? "";
-  const handle = { id: entryKey(entry), dir, token: makePartToken(attempt, node) };
+  const handle = { id: entryKey(entry), dir, token: makePartToken(attempt.launch, node) };
   const user = userOfJob(spec, context.runAs);
   const { memoryMiB, cpus, processes, bestEffort } = spec.limits ?? {};
   const found = user === undefined ? undefined : findUser(user);
@@ -148,7 +153,8 @@ export function planPart(
     addresses: readAddresses(entry),
   };
   const { launch, volumes } = planLaunch(input, written, forbidden);
-  const firstDir = partIndex === 0 ? dir : (findNeighbourDir(entry) ?? join(mountRoot, FIRST_PART_FOLDER));
+  const neighbourDir = findNeighbourDir(entry);
+  const firstDir = borrowsCode(entry) ? (neighbourDir ?? join(mountRoot, FIRST_PART_FOLDER)) : dir;
   const root = isCut ? undefined : viewRoot;
   const ownPaths = planStablePaths(input, launch, root, firstDir);
   const { view, ...stable } = withSetupLayer(ownPaths, input, root, setups);
@@ -184,6 +190,8 @@ export function planPart(
       folders: [
         dir,
         shortAttemptDir,
+        // The link `code` leads there.
+        ...(neighbourDir === null ? [] : [neighbourDir]),
         ...((spec.setup ?? spec.checkpoint) === undefined ? [] : [setups]),
         ...(launch.kind === "launch" ? launch.folders.filter(needsMount) : []),
       ],
@@ -193,7 +201,7 @@ export function planPart(
     },
   };
   const outputs = partIndex === 0 ? spec.outputDirectories.map(({ id }) => id) : [];
-  const checkpoint = launch.kind === "launch" ? launch.checkpoint : null;
+  const checkpoint = launch.kind === "launch" && spec.checkpoint ? launch.checkpoint : null;
   const checkpointDir = checkpoint?.kind === "replicated" ? checkpoint.path : null;
   const withSecrets = memoize((secrets: Readonly<Record<string, string>>): StablePaths => {
     if (launch.kind === "refused" || !spec.secrets?.length) return stable;
@@ -283,18 +291,18 @@ function planCopies(
     .filter(({ source, target }) => source !== target);
 }
 
-/** Those of the job and its pool, and the folders of the first node that this one shares. */
+/** Those of the job and its pool, and the folders of other parts that this one shares. */
 function volumesOf(entry: AssignedEntry): readonly Volume[] {
   const { job, spec, attempt, partIndex } = entry;
   const { volumes = [] } = spec;
-  if (partIndex === 0) return volumes;
-  const first = `${attempt.parts[0]?.node}:${attemptKey(job, attempt.number)}`;
-  const mount = (path: string, name: string): Volume => ({ path, kind: "node", source: `${first}/${name}` });
+  const gangFolder = `${attempt.parts[0]?.node}:${attemptKey(job, attempt.number)}/${SHARED_FOLDER_NAME}`;
+  // The dot follows the link that `moveToJobFolder` leaves.
+  const codeFolder = `${findCodeNode(attempt)}:${nameCodeAttempt(entry)}/.`;
+  const mount = (path: string, source: string): Volume => ({ path, kind: "node", source });
   return [
     ...volumes,
-    ...(isFolderOfFirstNode(spec, attempt) ? [mount(GANG_FOLDER, SHARED_FOLDER_NAME)] : []),
-    // The dot follows the link that `moveToJobFolder` leaves.
-    ...(sharesCode(spec, attempt) && findNeighbourDir(entry) === null ? [mount(FIRST_PART_FOLDER, ".")] : []),
+    ...(partIndex > 0 && isFolderOfFirstNode(spec, attempt) ? [mount(GANG_FOLDER, gangFolder)] : []),
+    ...(borrowsCode(entry) && findNeighbourDir(entry) === null ? [mount(FIRST_PART_FOLDER, codeFolder)] : []),
   ];
 }
 

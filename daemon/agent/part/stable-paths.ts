@@ -1,11 +1,13 @@
 import { basename, dirname, join } from "node:path";
 import type { LaunchInput, LaunchResult } from "../../../launch/launch.ts";
 import { launchPart } from "../../../launch/launch.ts";
-import { isWithin } from "../../../launch/layout.ts";
+import { findFirstJob, isWithin } from "../../../launch/layout.ts";
+import { isInProject } from "../../../model/data/project-data.ts";
 import { hasCodeFolder } from "../../../model/job/code-folder.ts";
+import { isSidecar } from "../../../model/job/components.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
 import { POOL_FOLDER } from "../../../model/job/volume.ts";
-import type { JobView } from "../../executor/job-view.ts";
+import type { JobView, ViewMount } from "../../executor/job-view.ts";
 import { canMount, mountsPropagate } from "../../executor/processes/own-mounts.ts";
 import { LAYERS_FOLDER_NAME, mountPointOf } from "./code-setup/setup-layer.ts";
 
@@ -28,7 +30,7 @@ export interface StablePaths {
 /**
  * @param launch the result of `input`, with the daemon's own paths
  * @param root for the mounts; undefined if the part cannot have any
- * @param firstDir where this node has the attempt folder of the first
+ * @param firstDir as in `PartPlan`
  */
 export function planStablePaths(
   input: LaunchInput,
@@ -46,7 +48,7 @@ export function planStablePaths(
     (volumes !== undefined && isWithin(launch.workingDirectory, attemptDir));
   if (!movesFolder && volumes === undefined) return { jobLaunch: launch };
 
-  const name = String(spec.resumes?.first ?? input.job);
+  const name = String(findFirstJob(input));
   if (root === undefined || !canHaveView(spec)) {
     if (spec.checkpoint === undefined) return { jobLaunch: launch };
     const jobFolder = join(dirname(dirname(attemptDir)), "running", name);
@@ -56,7 +58,7 @@ export function planStablePaths(
     };
   }
   // The whole folder is one mount, because rename(2) from TMPDIR into the checkpoint directory cannot cross mounts.
-  const folder = join(root, name);
+  const folder = join(root, isSidecar(input) ? `${name}.${spec.component?.name}` : name);
   const mounted = join(root, `${name}-volumes`);
   const seen = {
     ...paths,
@@ -66,14 +68,17 @@ export function planStablePaths(
     ...(mountRoot !== undefined && { mountRoot: mounted }),
     ...(poolMountRoot !== undefined && { poolMountRoot: join(mounted, POOL_FOLDER) }),
   };
-  const mounts = [
+  const mounts: ViewMount[] = [
     ...(movesFolder ? [{ source: attemptDir, target: folder }] : []),
     ...(volumes === undefined ? [] : [{ source: volumes, target: mounted }]),
   ];
   const own = launchPart({ ...input, paths: seen });
   if (spec.shared !== true) return { jobLaunch: own, view: { root, mounts } };
   // Ranks send each other resolved paths, so a link would not do.
-  const sharedDir = `${folder}-shared`;
+  const sharedDir = join(root, `${name}-shared`);
+  // A data file in the shared folder is a link into the main component's own folder, where each node has the next link.
+  if (isSidecar(input) && spec.data?.some((one) => isInProject(one) && one.isFile))
+    mounts.push({ source: attemptDir, target: join(root, name), isUnlinked: true });
   return {
     jobLaunch: launchPart({ ...input, paths: { ...seen, sharedDir } }),
     setupLaunch: own,
@@ -97,10 +102,12 @@ export function withSetupLayer(
   return { ...stable, view: { root, mounts }, setupLayer: { folder, path } };
 }
 
-/** A preparation may mount something for the tasks. Where a view would hide that, only a checkpoint is worth it. */
-function canHaveView({ container, preparation, checkpoint }: JobSpec): boolean {
+/** A preparation may mount something for the tasks. Where a view would hide that, only a checkpoint or another component is worth it. */
+function canHaveView({ container, preparation, checkpoint, component }: JobSpec): boolean {
   if (container !== undefined) return true;
-  return canMount() && (preparation === undefined || checkpoint !== undefined || mountsPropagate());
+  return (
+    canMount() && (preparation === undefined || (checkpoint ?? component) !== undefined || mountsPropagate())
+  );
 }
 
 const PATHS_WARNING =

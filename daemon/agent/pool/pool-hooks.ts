@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { backoffMs, type Backoff } from "../../../runtime/backoff.ts";
 import { errorMessage } from "../../../runtime/errors.ts";
 import type { Logger } from "../../../runtime/logger.ts";
+import { mainId } from "../../../model/job/components.ts";
 import type { NodeFault } from "../../../model/node/node.ts";
 import { formatInstant } from "../../../model/text/instant.ts";
 import { findAccount } from "../../executor/run-as.ts";
@@ -130,7 +131,8 @@ function hookVariables(
   return {
     GPUMESH_POOL_HOOK: hook,
     GPUMESH_POOL: spec.pool,
-    GPUMESH_JOB_ID: String(job),
+    GPUMESH_JOB_ID: String(mainId({ id: job, spec })),
+    ...(spec.component && { GPUMESH_COMPONENT: spec.component.name }),
     GPUMESH_ATTEMPT: String(attempt.number),
     GPUMESH_JOB_UID: String(findAccount(user)?.uid ?? ""),
     GPUMESH_JOB_USER: findAccount(user)?.name ?? "",

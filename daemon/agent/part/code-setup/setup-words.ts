@@ -52,7 +52,7 @@ export function nameSubmit(
   return `${member?.array ?? trial?.sweep ?? job}.${attemptNumber}`;
 }
 
-export function setupFailure(job: JobId, { command, code, reason }: ReportedExit): string {
+export function setupFailure(job: string, { command, code, reason }: ReportedExit): string {
   const said = reason === null ? "" : `: ${reason}`;
   return `the set-up of the job's code ended with exit code ${code}${said}; full output: gpumesh job logs ${job} --command ${command}`;
 }

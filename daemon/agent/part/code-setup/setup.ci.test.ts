@@ -184,7 +184,7 @@ it("keeps what jobs use, and removes the rest after two weeks", async () => {
 
 it("says what a failed one has said last, and where the rest is", () => {
   const exit = { command: "setup-1", code: 1, endedBy: "itself", reason: "ERROR: no x==9" } as const;
-  expect(setupFailure(jobId(7), exit)).toBe(
+  expect(setupFailure("7", exit)).toBe(
     "the set-up of the job's code ended with exit code 1: ERROR: no x==9; full output: gpumesh job logs 7 --command setup-1",
   );
 });

@@ -1,12 +1,13 @@
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { CHECKPOINT_MARK_NAME, CODE_FOLDER_NAME } from "../../../../launch/layout.ts";
+import { borrowsCode } from "../../../../launch/shared-folder.ts";
 import { bucketUrl } from "../../../../model/job/export.ts";
 import { ProgressMeter } from "../../../artifacts/progress.ts";
 import type { AssignedEntry } from "../../ledger.ts";
 import { isCodeLinked } from "../../output/job-files.ts";
 import { chooseCheckpointFolder } from "../checkpoint-folder.ts";
 import type { CheckpointLocation } from "../job-storage.ts";
-import { findNeighbourDir, listNeighbourPids } from "../neighbours.ts";
+import { findNeighbourDir, listLocalSidecars, listNeighbourPids } from "../neighbours.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import type { PartSecrets } from "../part-secrets.ts";
@@ -21,7 +22,7 @@ export function checkpointLocation(
   const { handle, setup, launch, checkpointDir } = plan;
   if (entry.spec.checkpoint === undefined || launch.kind === "refused") return null;
   // With `shared`, the link may be made only after the setup.
-  const mustLinkCode = entry.spec.shared === true && entry.partIndex > 0;
+  const mustLinkCode = entry.spec.shared === true && borrowsCode(entry);
   const chosen = chooseCheckpointFolder({
     jobPath: launch.environment["GPUMESH_CHECKPOINT_DIR"] ?? "",
     ownPath: checkpointDir,
@@ -40,7 +41,8 @@ export function checkpointLocation(
       // The first node holds the writes that come through sshfs, and a rank that waits for one cannot be frozen.
       if (chosen.kind === "stand-in" && findNeighbourDir(entry) === null) return;
       await folders.hold(handle.id, forMs);
-      await executor.freeze(handle, forMs);
+      const parts = [handle, ...listLocalSidecars(entry, dirname(handle.dir))];
+      await Promise.all(parts.map((part) => executor.freeze(part, forMs)));
     },
   };
 }

@@ -1,4 +1,5 @@
 import { ImageError } from "../../../executor/containers/outage.ts";
+import { mainId, nameComponent } from "../../../../model/job/components.ts";
 import type { ReportedExit } from "../../../../model/job/job.ts";
 import { REQUEST_LINK_NAME, serveSetup } from "../code-setup/setup-requests.ts";
 import { nameSubmit, setupFailure, setupWords } from "../code-setup/setup-words.ts";
@@ -126,12 +127,13 @@ export class JobCommands implements PreparationHook {
     const launch = this.#wholeLaunch("setup");
     const { setup } = launch;
     if (setup === null) return READY;
-    this.#activity = `is running the job's set-up command; see gpumesh job logs ${entry.job} --command ${setup.name}`;
+    const job = { id: entry.job, spec: entry.spec };
+    this.#activity = `is running the job's set-up command; see gpumesh job logs ${nameComponent(job)} --command ${setup.name}`;
     const image =
       entry.spec.container && (await this.#context.executor.openContainer(this.#plan.handle, signal));
     const { handle, setupLayer, setups } = this.#plan;
     const inputs = { ...entry.spec, imageId: image?.resolved?.id };
-    const submit = nameSubmit(entry.job, entry.spec, entry.attempt.number);
+    const submit = nameSubmit(mainId(job), entry.spec, entry.attempt.number);
     const results = setupLayer?.path ?? setups;
     const argv = setupWords(inputs, results, handle.id, submit, setup.argv, REQUEST_LINK_NAME);
     const { executor, storage } = this.#context;
@@ -145,7 +147,7 @@ export class JobCommands implements PreparationHook {
       return served;
     }
     const exit = await ended;
-    return readyUnless(exit.code === 0 ? null : setupFailure(entry.job, exit));
+    return readyUnless(exit.code === 0 ? null : setupFailure(nameComponent(job), exit));
   }
 
   /** Runs the others one after the other. Returns why one failed, or null. */

@@ -14,7 +14,7 @@ export function noteMarkedFile(
   return {
     begin: async (entry, signal) => {
       const { spec, attempt } = entry;
-      const folder = launch.kind === "launch" ? launch.checkpoint?.path : undefined;
+      const folder = launch.kind === "launch" && spec.checkpoint ? launch.checkpoint?.path : undefined;
       const resumes = attempt.from ?? attempt.previous ?? spec.resumes ?? spec.resumeBucket;
       if (folder === undefined || resumes === undefined) return READY;
       const path = await storage.checkpoints

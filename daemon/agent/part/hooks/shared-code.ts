@@ -1,11 +1,12 @@
-// With `sharedWorkingDirectory`, the folder `code` of the other nodes is a link to that of the first. It is no mount,
-// because root must not mount on a name that the job's user can replace, and because no removal follows a link.
+// With `sharedWorkingDirectory`, the folder `code` of the other nodes and components is a link to that of the first node.
+// It is no mount, because root must not mount on a name that the job's user can replace, and because no removal follows a link.
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { CODE_FOLDER_NAME } from "../../../../launch/layout.ts";
-import { sharesCode } from "../../../../launch/shared-folder.ts";
+import { borrowsCode, findCodeNode, lendsCode, sharesCode } from "../../../../launch/shared-folder.ts";
+import { isSidecar } from "../../../../model/job/components.ts";
 import { stopGraceMs } from "../../../../model/job/time-limits.ts";
 import { files } from "../../../guarded-fs/files.ts";
 import { CODE_READY_MARK, isCodeLinked, unpackedMark } from "../../output/job-files.ts";
@@ -14,6 +15,7 @@ import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { READY, readyUnless, type PreparationHook } from "./hook.ts";
 import { runScript } from "./run-script.ts";
+import { checkSetupFiles } from "./setup-files.ts";
 
 const LOOK_MS = 25;
 /** Beside the grace period, another node needs at most this to hear of the stop and to unmount. */
@@ -26,14 +28,16 @@ export function offerCode(
   { handle, setup }: PartPlan,
 ): PreparationHook {
   return {
-    begin: async ({ spec, attempt, partIndex }) => {
-      if (partIndex > 0 || !sharesCode(spec, attempt)) return READY;
+    begin: async (entry) => {
+      if (!lendsCode(entry)) return READY;
       return readyUnless(await runScript(`touch "$1"`, [join(handle.dir, CODE_READY_MARK)], setup.user));
     },
     save: async (entry) => {
-      const { kind, spec, attempt, partIndex } = entry;
-      if (partIndex > 0 || !sharesCode(spec, attempt)) return null;
-      const waitMsMax = kind === "started" ? stopGraceMs(spec) + STOP_MS_MAX : 0;
+      const { kind, spec } = entry;
+      if (!lendsCode(entry)) return null;
+      // Servers run while their main component is only prepared.
+      const mayBeInUse = kind === "started" || spec.component !== undefined;
+      const waitMsMax = mayBeInUse ? stopGraceMs(spec) + STOP_MS_MAX : 0;
       await Promise.all([storage.folders.finish(handle.id, waitMsMax), awaitNeighbours(entry, waitMsMax)]);
       return null;
     },
@@ -70,25 +74,28 @@ export function awaitFirstDir(): PreparationHook {
  * Waits for that copy, and links to it. With `shared`, a setup first runs in a copy of this node's own, so that the setups of
  * all nodes do not write the same files.
  */
-export function linkCode(
-  { handle, setup, firstDir }: PartPlan,
-  when: "before setup" | "after setup",
-): PreparationHook {
+export function linkCode(plan: PartPlan, when: "before setup" | "after setup"): PreparationHook {
+  const { handle, setup, firstDir } = plan;
   const link = join(handle.dir, CODE_FOLDER_NAME);
   let activity: string | null = null;
   return {
     begin: async (entry, signal) => {
-      const { spec, attempt, partIndex } = entry;
-      if (partIndex === 0 || !sharesCode(spec, attempt)) return READY;
-      if (spec.shared && spec.setup !== undefined && when === "before setup") return READY;
+      const { spec, attempt } = entry;
+      if (!borrowsCode(entry)) return READY;
+      const setsUpApart = spec.setup !== undefined && (spec.shared === true || isSidecar(entry));
+      if (setsUpApart && when === "before setup") return READY;
       if (isCodeLinked(entry, handle.dir)) return READY;
-      activity = `is waiting for ${attempt.parts[0]?.node} to prepare the working directory`;
+      activity = `is waiting for ${findCodeNode(attempt)} to prepare the working directory`;
       try {
         // The mount fails while that node's daemon restarts. If the node is lost, the leader ends the attempt.
         while ((await files.look(join(firstDir, CODE_READY_MARK)).catch(() => null)) === null)
           await sleep(LOOK_MS, undefined, { signal });
       } finally {
         activity = null;
+      }
+      if (setsUpApart && attempt.main !== undefined && !attempt.main.hasSameSetup) {
+        const checked = await checkSetupFiles(plan, signal);
+        if (checked.kind === "refused") return checked;
       }
       return readyUnless(
         await runScript(LINK, [join(firstDir, CODE_FOLDER_NAME), link, unpackedMark(link)], setup.user),

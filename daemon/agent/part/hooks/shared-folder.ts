@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { symlink } from "node:fs/promises";
 import { join } from "node:path";
-import { isFolderOfFirstNode, SHARED_FOLDER_NAME, sharesCode } from "../../../../launch/shared-folder.ts";
+import { isFolderOfFirstNode, lendsCode, SHARED_FOLDER_NAME } from "../../../../launch/shared-folder.ts";
 import { GANG_FOLDER } from "../../../../model/job/volume.ts";
 import { asUser, runAs } from "../../../executor/run-as.ts";
 import { files } from "../../../guarded-fs/files.ts";
@@ -16,8 +16,9 @@ export function offerFolder(
   { handle, setup }: PartPlan,
 ): PreparationHook {
   return {
-    begin: async ({ spec, attempt, partIndex }) => {
-      if (partIndex > 0 || !(isFolderOfFirstNode(spec, attempt) || sharesCode(spec, attempt))) return READY;
+    begin: async (entry) => {
+      const hasGangFolder = entry.partIndex === 0 && isFolderOfFirstNode(entry.spec, entry.attempt);
+      if (!hasGangFolder && !lendsCode(entry)) return READY;
       await executor.openPart(handle, setup);
       const as = runAs(setup.user);
       await files.makeFolder(
