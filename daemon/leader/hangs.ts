@@ -1,6 +1,8 @@
 import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
 import { isNewHang, type NoteHang } from "../../model/job/hang.ts";
+import type { JobSpec, Part } from "../../model/job/job.ts";
+import { partHasTasks } from "../../model/job/ranks.ts";
 import type { StateView } from "../../state/state-view.ts";
 import type { Store } from "../state-store/store.ts";
 import type { Sessions } from "./sessions.ts";
@@ -34,9 +36,15 @@ export function findHangs(
   return [...view.activeJobs()].flatMap((job) => {
     if (job.state.kind !== "running") return [];
     const { number: attempt, parts } = job.state.attempt;
+    // Such a component is done, and waits for the others.
+    if (job.spec.component && haveTasksEnded(job.spec, parts)) return [];
     const since = parts.map(({ node }) => sessions.activityOf(node, job.id, attempt)?.stillSinceMs ?? 0);
     if (since.includes(0)) return [];
     const hang = { kind: "noteHang", at, job: job.id, attempt, since: Math.max(...since) } as const;
     return isNewHang(job, hang) ? [hang] : [];
   });
+}
+
+function haveTasksEnded(spec: JobSpec, parts: readonly Part[]): boolean {
+  return parts.every(({ progress }, index) => progress.kind !== "started" || !partHasTasks(spec, index));
 }

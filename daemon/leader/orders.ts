@@ -1,4 +1,6 @@
 import { mayReleaseEarly } from "../../state/early-release.ts";
+import { listLiveRecords } from "../../state/components.ts";
+import { splitComponents } from "../../model/job/components.ts";
 import { isOnSharedStorage, lastDeclaredAt } from "../../model/job/declared-saves.ts";
 import type { Attempt, JobRecord, JobState, Part, PartProgress } from "../../model/job/job.ts";
 import { activeAttempt } from "../../model/job/job.ts";
@@ -26,6 +28,8 @@ type Terminating = Extract<JobState, { readonly kind: "terminating" }>;
 export interface KeyedOrder {
   readonly key: string;
   readonly message: () => FromLeader;
+  /** Another order takes its place then (Unix ms), even if nothing else changes. */
+  readonly until?: number;
 }
 
 interface OrderContext {
@@ -77,12 +81,22 @@ function orderFor(
   { term, now, haveRanksEnded = () => false }: OrderContext,
 ): KeyedOrder | null {
   const name = `${job.id}.${attempt.number}`;
-  const ofNodes = { ...job, spec: withPoolEnvironment(withPoolVolumes(job.spec, attempt), attempt.pool) };
+  const [own] = splitComponents(job.spec, job.id);
+  const ofNodes = { ...job, spec: withPoolEnvironment(withPoolVolumes(own, attempt), attempt.pool) };
   const address = { term, jobId: job.id, attempt: attempt.number, fence: attempt.fence };
   if (progress.kind === "stopped" || progress.kind === "lost") return null;
+  const start: KeyedOrder = {
+    key: `start ${name}`,
+    message: () => ({
+      start: { ...address, interfacesJson: interfacesOf(attempt), secrets: secretsOfJob(view, ofNodes) },
+    }),
+  };
+  // A part whose tasks have exited may still have servers, which resume only by an order.
+  const hasStarted = progress.kind === "started" || progress.kind === "exited";
   switch (job.state.kind) {
     case "starting":
-      if (progress.kind !== "assigned") return null;
+      // A prepared component may wait for long. After a pause, it serves its folder again only by an order.
+      if (progress.kind !== "assigned" && own.component === undefined) return null;
       return {
         key: `prepare ${name}`,
         message: () => {
@@ -95,19 +109,7 @@ function orderFor(
         },
       };
     case "running":
-      // A part whose tasks have exited may still have servers, which resume only by an order.
-      return progress.kind === "started" || progress.kind === "exited"
-        ? {
-            key: `start ${name}`,
-            message: () => ({
-              start: {
-                ...address,
-                interfacesJson: interfacesOf(attempt),
-                secrets: secretsOfJob(view, ofNodes),
-              },
-            }),
-          }
-        : null;
+      return hasStarted ? start : null;
     case "terminating": {
       const { state } = job;
       const stop = () => ({
@@ -115,9 +117,21 @@ function orderFor(
         isCurrent: true,
         ...(mayReleaseEarly(view, job, self) && { mayRelease: true }),
       });
-      const graceMs = graceMsOf(view, job, state, now);
-      const left = attempt.parts.filter((other) => !isGone(other));
-      if (graceMs > 0 && left.every(({ node }) => haveRanksEnded(node, job.id, attempt.number)))
+      const records = listLiveRecords(view, job);
+      const haveSaversEnded = (one: JobRecord): boolean =>
+        listPartsLeft(one).every(({ node }) => haveRanksEnded(node, one.id, attempt.number));
+      // The grace period of a component that is a server has begun with that of the others.
+      const from = own.ready === undefined ? now : Math.min(now, state.since ?? now);
+      const until = from + graceMsOf(view, records, state, from);
+      const graceMs = Math.max(0, until - now);
+      if (
+        own.ready !== undefined &&
+        hasStarted &&
+        graceMs > 0 &&
+        !records.filter(mayCallServers).every(haveSaversEnded)
+      )
+        return { ...start, until };
+      if (graceMs > 0 && haveSaversEnded(job))
         return {
           key: `end ${name}`,
           message: () => ({ stop: { ...stop(), graceMs, ranksEnded: true } }),
@@ -142,6 +156,15 @@ function orderFor(
   }
 }
 
+function listPartsLeft(job: JobRecord): readonly Part[] {
+  return activeAttempt(job)?.parts.filter((part) => !isGone(part)) ?? [];
+}
+
+/** Such a component may need its job's servers until it has saved. */
+function mayCallServers({ spec, state }: JobRecord): boolean {
+  return spec.ready === undefined && state.kind === "terminating" && state.startedAt !== null;
+}
+
 function interfacesOf({ interfaces }: Attempt): string {
   return interfaces === undefined ? "" : JSON.stringify(interfaces);
 }
@@ -149,17 +172,22 @@ function interfacesOf({ interfaces }: Attempt): string {
 /**
  * The time between SIGTERM and SIGKILL. It is shortened so that no process of a job is left at the job's deadline, or
  * when a cloud ends one of its machines. Up to half of a notice is left for the copy of the last save.
+ *
+ * @param records of all components
  */
-function graceMsOf(view: StateView, job: JobRecord, state: Terminating, now: number): number {
-  const { spec } = job;
-  const { outcome, graceMs = savesItsWork(outcome) ? stopGraceMs(spec) : STOP_GRACE_MS } = state;
-  const ends = state.attempt.parts
-    .filter((part) => !isGone(part))
-    .map(({ node }) => endOf(view.nodes.get(node) ?? { facts: null }));
+function graceMsOf(view: StateView, records: readonly JobRecord[], state: Terminating, now: number): number {
+  const { outcome, graceMs = savesItsWork(outcome) ? stopGraceMs(records[0]?.spec ?? {}) : STOP_GRACE_MS } =
+    state;
+  const leftMs = Math.min(...records.map((job) => measureTimeLeft(view, job, now)));
+  return Math.min(graceMs, leftMs > 0 ? leftMs : STOP_GRACE_MS);
+}
+
+/** In ms, until the processes of this component must have ended. */
+function measureTimeLeft(view: StateView, job: JobRecord, now: number): number {
+  const ends = listPartsLeft(job).map(({ node }) => endOf(view.nodes.get(node) ?? { facts: null }));
   const noticeMs = Math.min(...ends) - now;
   const copyMs = Math.min(copyReserveMs(job), Math.max(0, Math.floor(noticeMs / 2)));
-  const leftMs = Math.min((spec.deadline ?? Infinity) - now, noticeMs - copyMs) - LAST_WORD_MS;
-  return Math.min(graceMs, leftMs > 0 ? leftMs : STOP_GRACE_MS);
+  return Math.min((job.spec.deadline ?? Infinity) - now, noticeMs - copyMs) - LAST_WORD_MS;
 }
 
 /** Whether a running attempt must leave its nodes. A drain and a spot notice are moves. */
@@ -171,11 +199,13 @@ function isEvicted({ startedAt, outcome }: Terminating): boolean {
 
 /**
  * Whether the report's entry in the log can start the job too: a gang of one waits for no other node. A job with a
- * deadline is left to the cycle, which ends it instead if it is too late.
+ * deadline is left to the cycle, which ends it instead if it is too late. So is a component, which waits for the others.
  */
 export function startsWithReport(view: StateView, job: JobId, report: PartReport): boolean {
   const spec = view.liveJob(job)?.spec;
-  return report.kind === "prepared" && spec?.nodeCount === 1 && spec.deadline === undefined;
+  return (
+    report.kind === "prepared" && spec?.nodeCount === 1 && (spec.deadline ?? spec.component) === undefined
+  );
 }
 
 const PROGRESS_ORDER = ["assigned", "prepared", "started", "exited", "stopped", "lost"] as const;

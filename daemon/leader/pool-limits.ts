@@ -1,10 +1,11 @@
 import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
 import type { EndOverdue } from "../../model/command.ts";
-import type { JobId } from "../../model/ids.ts";
+import { isSidecar } from "../../model/job/components.ts";
 import { canBeIdle, findIdleWarning, type IdleWarning, type NoteIdle } from "../../model/job/idle-limit.ts";
-import type { Attempt, JobRecord } from "../../model/job/job.ts";
+import { activeAttempt, type JobRecord } from "../../model/job/job.ts";
 import { poolRules } from "../../model/pool/pool-rules.ts";
+import { isPrepared, listLiveRecords } from "../../state/components.ts";
 import { preparationLimitMs } from "../../state/overdue.ts";
 import type { StateView } from "../../state/state-view.ts";
 import type { Store } from "../state-store/store.ts";
@@ -41,7 +42,8 @@ export class PreparationWatch {
     const seenSince = new Map<string, number>();
     const commands: EndOverdue[] = [];
     for (const job of view.activeJobs()) {
-      if (job.state.kind !== "starting") continue;
+      // The wait of a prepared component for the others has their limits.
+      if (job.state.kind !== "starting" || (job.spec.component && isPrepared(job))) continue;
       const { number, parts } = job.state.attempt;
       const states = parts.map(({ node }) => view.nodes.get(node)?.state);
       if (!states.every((state) => state?.kind === "ready" && state.silence === null)) continue;
@@ -58,7 +60,8 @@ export class PreparationWatch {
 
 /**
  * Counts only idle time that this leader has seen without a break, on its monotonic clock. So a pause, a start, a GPU
- * without readings and a new leader all begin the count anew, and a jump of the wall clock ends no job.
+ * without readings and a new leader all begin the count anew, and a jump of the wall clock ends no job. A job with components is idle
+ * only if all are, and has the shortest limit of the pools whose GPUs it holds.
  */
 export class IdleWatch {
   readonly #sessions: PoolLimitsOptions["sessions"];
@@ -73,19 +76,25 @@ export class IdleWatch {
     const measuredSince = new Map<string, number>();
     const commands: NoteIdle[] = [];
     for (const job of view.activeJobs()) {
-      if (!canBeIdle(job.state)) continue;
+      if (!canBeIdle(job.state) || isSidecar(job)) continue;
       const { kind, attempt } = job.state;
-      const limitMs = (poolRules(view.mesh, job.spec.pool).limits.idleSeconds ?? Infinity) * 1_000;
-      const reportedMs = limitMs === Infinity ? null : this.#reportedIdleMs(attempt);
-      const key = `${job.id} ${attempt.number} ${kind} ${attempt.absences?.resumedAt} ${limitMs}`;
-      const workedAt = reportedMs === null ? -Infinity : monotonicMs - this.#sinceSlowWorkMs(job, at);
+      const records = listLiveRecords(view, job);
+      const { pool, limitMs } = findIdleLimit(view, job, records);
+      const reportedMs = limitMs === Infinity ? null : this.#reportedIdleMs(records);
+      const resumedAt = records.map((one) => activeAttempt(one)?.absences?.resumedAt).join();
+      const key = `${job.id} ${attempt.number} ${kind} ${resumedAt} ${limitMs}`;
+      const workedAt =
+        reportedMs === null
+          ? -Infinity
+          : monotonicMs - Math.min(...records.map((one) => this.#sinceSlowWorkMs(one, at)));
       const from = Math.max(this.#measuredSince.get(key) ?? monotonicMs, workedAt);
       if (reportedMs !== null) measuredSince.set(key, from);
-      const preparationMs = kind === "starting" ? this.#preparationIdleMs(job.id, attempt) : Infinity;
+      const preparationMs = kind === "starting" ? this.#preparationIdleMs(records) : Infinity;
       const idleMs = Math.round(Math.min(reportedMs ?? 0, preparationMs, monotonicMs - from));
       const warning = nextWarning(findIdleWarning(job), idleMs, limitMs, at);
-      if (warning !== undefined)
-        commands.push({ kind: "noteIdle", at, job: job.id, attempt: attempt.number, warning });
+      if (warning === undefined) continue;
+      const named = warning && { ...warning, ...(pool !== job.spec.pool && { pool }) };
+      commands.push({ kind: "noteIdle", at, job: job.id, attempt: attempt.number, warning: named });
     }
     this.#measuredSince = measuredSince;
     return commands;
@@ -108,22 +117,39 @@ export class IdleWatch {
     return Math.min(unsavedMs, ...silences);
   }
 
-  /** An installation needs no GPU. It is idle only while no node that the gang waits for works on it. */
-  #preparationIdleMs(job: JobId, { number, parts }: Attempt): number {
-    const times = parts
-      .filter(({ progress }) => progress.kind === "assigned")
-      .map(({ node }) => this.#sessions.activityOf(node, job, number)?.preparationIdleMs ?? 0);
+  /** An installation needs no GPU. It is idle only while no node that the gang waits for works on it. A wait for servers has their `readyTimeout`. */
+  #preparationIdleMs(records: readonly JobRecord[]): number {
+    const times = records.flatMap((job) =>
+      (activeAttempt(job)?.parts ?? [])
+        .filter(({ progress }) => progress.kind === "assigned")
+        .map(({ node }) => this.#sessions.activityOf(node, job.id, job.attempts)?.preparationIdleMs ?? 0),
+    );
     return times.length === 0 ? 0 : Math.min(...times);
   }
 
   /** Null if the attempt is paused, has no GPU, or has one that cannot be measured. */
-  #reportedIdleMs({ parts, absences }: Attempt): number | null {
-    const times = parts.flatMap(({ node, gpus }) =>
-      gpus.map((uuid) => this.#sessions.gpuMeterOf(node)?.readingOf(uuid)?.idleMs ?? Number.NaN),
-    );
+  #reportedIdleMs(records: readonly JobRecord[]): number | null {
+    const attempts = records.flatMap((job) => activeAttempt(job) ?? []);
+    const times = attempts
+      .flatMap(({ parts }) => parts)
+      .flatMap(({ node, gpus }) =>
+        gpus.map((uuid) => this.#sessions.gpuMeterOf(node)?.readingOf(uuid)?.idleMs ?? Number.NaN),
+      );
     const least = Math.min(...times);
-    return absences?.pausedAt === undefined && Number.isFinite(least) ? least : null;
+    const isPaused = attempts.some(({ absences }) => absences?.pausedAt !== undefined);
+    return !isPaused && Number.isFinite(least) ? least : null;
   }
+}
+
+function findIdleLimit(view: StateView, main: JobRecord, records: readonly JobRecord[]) {
+  let shortest = { pool: main.spec.pool, limitMs: Infinity };
+  for (const job of records) {
+    const { pool } = job.spec;
+    const limitMs = (poolRules(view.mesh, pool).limits.idleSeconds ?? Infinity) * 1_000;
+    if (limitMs < shortest.limitMs && activeAttempt(job)?.parts.some(({ gpus }) => gpus.length > 0))
+      shortest = { pool, limitMs };
+  }
+  return shortest;
 }
 
 /** Undefined if there is nothing to commit. */

@@ -57,6 +57,8 @@ interface NodeConnection {
   /** As in the newest renewal, unless the node has refused a job since. */
   freeBytes?: number | undefined;
   readonly gpuMeter: GpuMeter;
+  /** Runs out with the first of its orders. */
+  expiry?: NodeJS.Timeout;
 }
 
 /** The connections of all daemons to this leader, for one term of its leadership. */
@@ -408,6 +410,10 @@ export class Sessions {
       this.#deltas.deliver(line);
       this.#send(line, order.message());
     }
+    clearTimeout(line.expiry);
+    const until = wanted.reduce((first, order) => Math.min(first, order.until ?? Infinity), Infinity);
+    if (until < Infinity)
+      line.expiry = setTimeout(() => this.#isOpen(line) && this.#dispatch(line), until - now()).unref();
     if (line.sent.size === wanted.length) return;
     // Forgets orders that are no longer needed, so that the set stays as small as the node's work.
     const keys = new Set(wanted.map((order) => order.key));

@@ -1,4 +1,4 @@
-import type { JobId } from "../ids.ts";
+import type { JobId, PoolId } from "../ids.ts";
 import { formatInstant } from "../text/instant.ts";
 import type { JobState, JobSummary } from "./job.ts";
 
@@ -8,6 +8,8 @@ export interface IdleWarning {
   readonly since: number;
   /** The job is cancelled then, unless one of its GPUs computes before. */
   readonly endsAt: number;
+  /** The pool of the sidecar whose limit it is; absent for the job's own. */
+  readonly pool?: PoolId;
 }
 
 /** Warns an idle job, and cancels it once the warning has run out. */
@@ -33,6 +35,7 @@ export function findIdleWarning({ idle, state }: JobSummary): IdleWarning | unde
   return idle?.attempt === state.attempt.number ? idle : undefined;
 }
 
-export function describeIdleWarning({ since, endsAt }: IdleWarning, pool: string): string {
+export function describeIdleWarning(warning: IdleWarning, ownPool: string): string {
+  const { since, endsAt, pool = ownPool } = warning;
   return `its GPUs have been idle since ${formatInstant(since)}; unless it uses them, it is cancelled at ${formatInstant(endsAt)}, by limits.idle of pool ${pool}`;
 }

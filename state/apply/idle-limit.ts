@@ -17,7 +17,7 @@ export function noteIdle(state: State, { at, job: id, attempt, warning }: NoteId
   }
   const what =
     job.state.kind === "starting" ? "its preparation had no output or CPU time" : "its GPUs were idle";
-  const reason = `${what} for ${span(at - warning.since)} (limits.idle of pool ${job.spec.pool})`;
+  const reason = `${what} for ${span(at - warning.since)} (limits.idle of pool ${warning.pool ?? job.spec.pool})`;
   const next =
     at < warning.endsAt ? job.state : terminating(job.state, job.state.attempt, { kind: "cancel", reason });
   settle(state, { ...job, idle: { ...warning, attempt } }, next, at);
