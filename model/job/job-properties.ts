@@ -89,7 +89,7 @@ export const JOB_PROPERTIES = {
   inputDirectories: { shown: "as it is" },
   outputDirectories: { shown: "translated" },
   stdOutErrPathPrefix: { shown: "as it is" },
-  outputs: { shown: "as it is", kept: "until removal", poolDefaults: ["outputs"], mainOnly: true },
+  outputs: { shown: "as it is", kept: "until removal", poolDefaults: ["outputs"] },
   export: { shown: { leftOut: "export" }, kept: "until removal", poolDefaults: ["export"], mainOnly: true },
 
   // Checkpoints and restarts
