@@ -68,7 +68,7 @@ function colourKey(
   const holders = nodes.flatMap(({ gpus, shares }) =>
     shares.filter(({ jobId }) => gpus.some(({ jobIds }) => jobIds.includes(jobId))),
   );
-  const jobs = new Map(holders.map(({ jobId, name }) => [`${jobId} ${name}`, jobId]));
+  const jobs = new Map(holders.map(({ jobId, label, name }) => [`${label ?? jobId} ${name}`, jobId]));
   return jobs.size > JOBS_NAMED_MAX ? [["job number", 0]] : [...jobs].toSorted(([, a], [, b]) => a - b);
 }
 
@@ -102,14 +102,14 @@ function gpuCell(gpu: Gpu, { shares }: Node, by: Colouring, users: readonly stri
   const mark = trouble === "" ? "" : "!";
   const { utilizationPercent, idleMs = 0 } = gpu.reading ?? {};
   const use = holders
-    .map(({ jobId, name, user }) => `job ${jobId} ${name}${user ? ` of ${user}` : ""}`)
+    .map(({ jobId, label, name, user }) => `job ${label ?? jobId} ${name}${user ? ` of ${user}` : ""}`)
     .join(", ");
   const lines = [`GPU ${gpu.index}, ${gpu.name}: ${trouble || use || "free"}`, ...gpu.reasons];
   const [holder] = holders;
   if (holder === undefined)
     return h("span", { class: `gpu ${trouble}`, role: "img", title: lines.join("\n") }, mark);
 
-  const number = `${holder.jobId}${holders.length > 1 ? "+" : ""}`;
+  const number = `${holder.label?.split("+")[0] ?? holder.jobId}${holders.length > 1 ? "+" : ""}`;
   const [text, style] = (
     {
       job: [number, colourOf(holder.jobId)],

@@ -5,7 +5,7 @@ import { hasEnded, jobNumber } from "./words.ts";
 
 /** The actions that the job's state allows. */
 export function jobActions(job: Job): readonly Action[] {
-  if (job.removedAtMs > 0) return [];
+  if (job.removedAtMs > 0 || job.component) return [];
   return (hasEnded(job) ? reruns(job) : changes(job)).filter((action) => action !== false);
 }
 

@@ -24,13 +24,15 @@ export function commandView({ invocation }: Job): ComponentChild {
 export function jobFacts(job: Job): ComponentChild {
   const { state, array, member, trial, checkpoint, invocation } = job;
   const parts = state === "queued" ? [] : (job.attempts.at(-1)?.parts ?? []);
+  const nodes = new Set([...parts.map(({ node }) => node), ...job.components.flatMap((one) => one.nodes)]);
   return facts([
+    ["Component of", job.component ? linkTo("job", job.component.mainId, `job ${job.component.mainId}`) : ""],
     ["User", userLink(job.submittedBy)],
     ["Priority", job.priority],
     ["Pool", linkTo("pool", job.pool)],
     ["GPUs", requestedGpus(job) || job.gpus || ""],
     ["From pool", describeProperties((JSON.parse(job.specJson) as JobSpec).fromPool)],
-    ["Nodes", nodeLinks(parts.map(({ node }) => node))],
+    ["Nodes", nodeLinks([...nodes])],
     ["Submitted", ago(job.submittedAtMs)],
     ["Started", ago(job.startedAtMs) || null],
     ["Ended", ago(job.endedAtMs) || null],
@@ -54,11 +56,11 @@ export function jobFacts(job: Job): ComponentChild {
 }
 
 /** Empty for a job that asks for no number of GPUs. */
-function requestedGpus({ specJson, nodeCount, array }: Job): string {
+function requestedGpus({ specJson, nodeCount, array, components }: Job): string {
   const { shape } = JSON.parse(specJson) as {
     readonly shape: { readonly gpus?: number; readonly part?: object };
   };
-  if (!shape.gpus) return "";
+  if (!shape.gpus || components.length > 0) return "";
   return `${shape.part ? "a part of one" : nodeCount * shape.gpus}${array ? " per task" : ""}`;
 }
 

@@ -67,7 +67,7 @@ export class JobLog {
           "p",
           { class: "quiet" },
           `This is the end of the log. For all ${hasGap ? "that is left" : "of it"}: `,
-          h("code", null, `gpumesh job logs ${job.id}`),
+          h("code", null, `gpumesh job logs ${job.component?.label ?? job.id}`),
         ),
     ];
   }
@@ -91,16 +91,17 @@ function menu(label: string, values: readonly string[], value: string | undefine
   return values.length > 1 && h("label", null, label, " ", h("select", { value, onChange }, options));
 }
 
-export function chooseSource({ attempts }: Job): {
+export function chooseSource({ attempts, component, components }: Job): {
   attempt: number;
   command: string | undefined;
   commands: readonly string[];
 } {
   const attempt = attempts.find(({ number }) => String(number) === param("attempt")) ?? attempts.at(-1);
   const commands = attempt?.parts.flatMap((part) => part.commands) ?? [];
+  const reason = attempt?.reason.replace(`component ${(component ?? components[0])?.name}: `, "");
   const command =
     commands.find((name) => name === param("task")) ??
-    commands.find((name) => attempt?.reason.startsWith(`${name} on node `)) ??
+    commands.find((name) => reason?.startsWith(`${name} on node `)) ??
     commands[0];
   return { attempt: attempt?.number ?? 0, command, commands };
 }

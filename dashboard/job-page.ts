@@ -20,6 +20,7 @@ import { updateButton } from "./job-update.ts";
 import { JobUsage } from "./job-usage.ts";
 import { withLinks } from "./links.ts";
 import { count, hasEnded, jobNumber, span } from "./words.ts";
+import { componentsView } from "./job-components.ts";
 
 interface Panel {
   readOn?(job: Job): Promise<void>;
@@ -57,12 +58,16 @@ export class JobPage {
       { title: "GPUs", isFor: wasPlaced, panel: new JobUsage() },
       { title: "Files", isFor: wasPlaced, panel: new JobFiles(id, changed) },
       { title: "Attempts", isFor: wasPlaced, panel: { view: attemptsView } },
-      { title: "Spec", isFor: () => true, panel: replyPanel(() => call<PoolList>("ListPools"), specView) },
+      {
+        title: "Spec",
+        isFor: ({ component }) => !component,
+        panel: replyPanel(() => call<PoolList>("ListPools"), specView),
+      },
     ];
   }
 
   get title(): string {
-    return `Job ${this.#id}`;
+    return `Job ${this.#job?.component?.label ?? this.#id}`;
   }
 
   get isFlowing(): boolean {
@@ -99,13 +104,18 @@ export class JobPage {
           ` ${job.name} `,
           stateMark({ state: job.pause ? "paused" : job.state }),
         ),
-        h("div", { class: "job-tools" }, !hasEnded(job) && updateButton(job, this.#changed), buttons),
+        h(
+          "div",
+          { class: "job-tools" },
+          !hasEnded(job) && !job.component && updateButton(job, this.#changed),
+          buttons,
+        ),
       ),
       h(
         "div",
         null,
         h("p", { class: "job-reason", "data-state": job.state }, reasonView(job)),
-        commandView(job),
+        job.components.length > 0 ? componentsView(job) : commandView(job),
         tab && [
           tabBar(tabs),
           h("div", { key: tab.title }, this.#loaded.has(tab.panel) ? tab.panel.view(job) : loading()),
@@ -152,13 +162,15 @@ function shortReason({ reason, wait }: Job): string {
       );
 }
 
-function describeRun({ state, array, attempts, startedAtMs, endedAtMs, pause }: Job): string {
+function describeRun(job: Job): string {
+  const { state, array, attempts, startedAtMs, endedAtMs, pause } = job;
   if (array !== null || startedAtMs === 0 || pause) return "";
   if (state === "succeeded") return `Ran for ${span(endedAtMs - startedAtMs)}`;
   if (state !== "running") return "";
   const parts = attempts.at(-1)?.parts ?? [];
-  const gpus = parts.flatMap((part) => (part.gpuPart === "" ? part.gpus : [])).length;
-  return `Running for ${span(Date.now() - startedAtMs)} on ${gpus === 0 ? count(parts.length, "node") : count(gpus, "GPU")}`;
+  const own = parts.flatMap((part) => (part.gpuPart === "" ? part.gpus : [])).length;
+  const gpus = job.components.length > 0 ? (job.gpus ?? 0) : own;
+  return `Running for ${span(Date.now() - startedAtMs)} on ${gpus === 0 ? count(job.nodeCount, "node") : count(gpus, "GPU")}`;
 }
 
 function specView({ pools }: PoolList, { specJson, heldBy, array: tasks }: Job): ComponentChild {

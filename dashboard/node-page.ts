@@ -115,11 +115,11 @@ function gpuColumns({ shares }: Node): readonly Column<Gpu>[] {
   const holders = ({ jobIds, reading }: Gpu): ComponentChild =>
     shares
       .filter(({ jobId }) => jobIds.includes(jobId))
-      .map(({ jobId, user }) =>
+      .map(({ jobId, label, user }) =>
         h(
           "div",
           null,
-          linkTo("job", jobId),
+          linkTo("job", jobId, label),
           " ",
           user,
           reading?.idleMs ? h("small", { class: "quiet" }, ` idle for ${span(reading.idleMs)}`) : null,
@@ -166,7 +166,7 @@ function healthOf({ healthy, withheld, reasons, sickSinceMs, reading }: Gpu): Co
 }
 
 const jobColumns: readonly Column<HeldShare>[] = [
-  { title: "Job", of: ({ jobId }) => linkTo("job", jobId) },
+  { title: "Job", of: ({ jobId, label }) => linkTo("job", jobId, label) },
   { title: "Name", of: ({ name }) => name, look: "name" },
   { title: "User", of: ({ user }) => userLink(user) },
   { title: "GPUs", of: ({ gpus, gpuPart }) => gpuPart || gpus, look: "numeric" },

@@ -24,8 +24,8 @@ export function span(ms: number): string {
 }
 
 /** Its number, or `12_7` for task 7 of array 12. */
-export function jobNumber({ id, member }: Pick<Job, "id" | "member">): string {
-  return member === null ? String(id) : `${member.arrayId}_${member.index}`;
+export function jobNumber({ id, member, component }: Pick<Job, "id" | "member" | "component">): string {
+  return member === null ? (component?.label ?? String(id)) : `${member.arrayId}_${member.index}`;
 }
 
 export function hasEnded({ state }: Pick<Job, "state">): boolean {

@@ -74,6 +74,7 @@ export { hasEnded } from "./has-ended.ts";
 export type { Fault };
 export type { Attempt__Output as Attempt } from "../../proto/gen/gpumesh/v1/Attempt.ts";
 export type { AttemptPart__Output as AttemptPart } from "../../proto/gen/gpumesh/v1/AttemptPart.ts";
+export type { JobComponent__Output as JobComponent } from "../../proto/gen/gpumesh/v1/JobComponent.ts";
 export type { ResumeTest__Output as ResumeTest } from "../../proto/gen/gpumesh/v1/ResumeTest.ts";
 export type { Gpu__Output as Gpu } from "../../proto/gen/gpumesh/v1/Gpu.ts";
 export type { HeldShare__Output as HeldShare } from "../../proto/gen/gpumesh/v1/HeldShare.ts";
@@ -247,6 +248,7 @@ export interface Mesh
    * meanwhile. With `follow` it continues with the next attempt when the job is tried again, and ends when the job has
    * ended and all its logs are complete. A log that was lost with its node gives one `lost` piece. If output
    * was dropped at the log limit before it was read, the rest comes, and then an `ApiError` with the code `DATA_LOSS`.
+   * The pieces of a job with components say whose they are.
    */
   logs(id: number, options?: LogsOptions): AsyncIterable<LogPiece>;
   /**
@@ -392,7 +394,7 @@ export async function connectMesh(options: ConnectOptions = {}): Promise<Mesh> {
       for await (const current of watch(id, signal)) if (hasEnded(current)) return current;
       throw new Error(`the status stream closed before job ${id} ended`);
     },
-    logs: (id, options = {}) => readJobLogs(connection, () => job(id), id, options),
+    logs: (id, options = {}) => readJobLogs(connection, job, id, options),
     lastLines: (id, command, count) => readLastLines(connection, id, command, count),
     forward: (id, options) => forwardPort(connection, id, options),
     connectPort: (jobId, port, stream) =>

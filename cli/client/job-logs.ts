@@ -5,7 +5,7 @@ import type { ReadLogRequest } from "../../proto/gen/gpumesh/v1/ReadLogRequest.t
 import { defined } from "../../model/defined.ts";
 import { ApiError } from "./api-error.ts";
 import type { Connection } from "./connection.ts";
-import type { LogPiece, LogStreamName } from "./log-piece.ts";
+import { nameLog, type LogPiece, type LogStreamName } from "./log-piece.ts";
 import { inOrder } from "./in-order.ts";
 import { merge } from "./merge.ts";
 import { isOver, readLog, type LogSource, type LogTarget } from "./read-log.ts";
@@ -17,6 +17,8 @@ export interface LogsOptions {
   readonly follow?: boolean;
   /** Only this attempt. Default: the newest that started; with `follow` also all after it. */
   readonly attempt?: number;
+  /** Only this component of the job. Default: all, but the main one with `commands`. */
+  readonly component?: string;
   /** Only these commands, e.g. `["task-0"]`. Default: all of the attempt. */
   readonly commands?: readonly string[];
   /** Default: both. */
@@ -35,17 +37,18 @@ export interface LogsOptions {
 /** The most logs that are read at the same time. The others follow as the first ones are complete. */
 const LOGS_OPEN_MAX = 256;
 
+type GetJob = (id: number) => Promise<Job>;
+
 /** The job's logs as they come. See `Mesh.logs`. */
 export async function* readJobLogs(
   connection: Connection,
-  getJob: () => Promise<Job>,
+  getJob: GetJob,
   jobId: number,
   options: LogsOptions,
 ): AsyncGenerator<LogPiece, void> {
   const gapped = new Set<string>();
-  for await (const piece of readAttempts(connection, getJob, jobId, options)) {
-    if (piece.kind === "data" && piece.afterGap)
-      gapped.add(`${piece.stream} of ${piece.command} (attempt ${piece.attempt})`);
+  for await (const piece of readJob(connection, getJob, jobId, options)) {
+    if (piece.kind === "data" && piece.afterGap) gapped.add(`${nameLog(piece)} (attempt ${piece.attempt})`);
     yield piece;
   }
   const [first, ...others] = gapped;
@@ -57,38 +60,90 @@ export async function* readJobLogs(
   );
 }
 
-async function* readAttempts(
+async function* readJob(
   connection: Connection,
-  getJob: () => Promise<Job>,
+  getJob: GetJob,
   jobId: number,
   options: LogsOptions,
 ): AsyncGenerator<LogPiece, void> {
   const outer = connection.signalWith(options.signal);
-  let { tail } = options;
-  const read = (job: Job, attempt: Attempt): AsyncGenerator<LogPiece, void> => {
-    const reading = { connection, getJob, options, outer, tail };
-    tail = undefined;
-    return readAttempt(reading, job, attempt);
-  };
-
-  if (options.follow !== true) {
-    const job = singleJob(await getJob());
-    yield* read(job, chosenAttempt(job, options));
-    return;
-  }
-  let next = options.attempt;
-  for await (const found of watchJob(connection, jobId, outer)) {
+  const reading = { connection, getJob: () => getJob(jobId), options, outer, tail: options.tail };
+  const states = options.follow === true ? watchJob(connection, jobId, outer) : [await getJob(jobId)];
+  const read = attemptReader(reading, options.attempt);
+  let whole: Job | undefined;
+  for await (const found of states) {
     const job = singleJob(found);
-    // If the caller chose no attempt, begin with the newest one that has started by now.
+    if (job.components.length > 0 || options.component !== undefined) whole = job;
+    else if (options.follow !== true) return yield* readAttempt(reading, job, chosenAttempt(job, options));
+    if (whole !== undefined) break;
+    if (yield* read(job)) return;
+    if (options.attempt !== undefined && neverStarts(job, options.attempt)) chosenAttempt(job, options);
+  }
+  if (whole !== undefined) yield* readComponents(reading, getJob, whole);
+}
+
+/**
+ * Each call reads the attempts that have started since the last one. It returns true once the only wanted attempt is read.
+ *
+ * @param first default: the newest that has started at the first call with one
+ */
+function attemptReader(reading: Reading, first: number | undefined) {
+  let [next, { tail }] = [first, reading];
+  return async function* (job: Job): AsyncGenerator<LogPiece, boolean> {
     next ??= job.attempts.findLast(hasStarted)?.number;
     for (const attempt of job.attempts) {
       if (next === undefined || attempt.number < next || !hasStarted(attempt)) continue;
-      yield* read(job, attempt);
-      if (options.attempt !== undefined) return;
-      next = attempt.number + 1;
+      yield* readAttempt({ ...reading, tail }, job, attempt);
+      if (reading.options.attempt !== undefined) return true;
+      [next, tail] = [attempt.number + 1, undefined];
     }
-    if (options.attempt !== undefined && neverStarts(job, options.attempt)) chosenAttempt(job, options);
+    return false;
+  };
+}
+
+/** Servers start before the other components, so each is read by itself. All begin with the same attempt. */
+async function* readComponents(reading: Reading, getJob: GetJob, whole: Job): AsyncGenerator<LogPiece, void> {
+  const { connection, options, outer } = reading;
+  const chosen = await Promise.all(
+    chooseComponents(whole, options).map(async ({ id, name }) => ({ name, job: await getJob(id) })),
+  );
+  const started = chosen.flatMap(({ job }) => job.attempts.findLast(hasStarted)?.number ?? []);
+  const first = options.attempt ?? (started.length === 0 ? undefined : Math.max(...started));
+  const begun = chosen.filter(({ job }) =>
+    job.attempts.some((one) => one.number === first && hasStarted(one)),
+  );
+  const follows =
+    options.follow === true &&
+    (options.attempt === undefined || chosen.some(({ job }) => !neverStarts(job, first ?? 0)));
+  // Before any start, a setup may have output. Without one, the first component says why there is none.
+  const setups = chosen.filter(({ job }) =>
+    job.attempts.some((one) => one.number === (first ?? one.number) && isSetup(one)),
+  );
+  const stored = [begun, setups].find(({ length }) => length > 0) ?? chosen.slice(0, 1);
+  async function* read(job: Job, signal: AbortSignal): AsyncGenerator<LogPiece, void> {
+    const own = { ...reading, getJob: () => getJob(job.id), outer: signal };
+    if (!follows)
+      return yield* readAttempt(own, job, chosenAttempt(job, { ...options, ...defined({ attempt: first }) }));
+    const readNew = attemptReader(own, first);
+    for await (const newest of watchJob(connection, job.id, signal))
+      if ((yield* readNew(newest)) || (options.attempt !== undefined && neverStarts(newest, options.attempt)))
+        return;
   }
+  const sources = (follows ? chosen : stored).map(
+    ({ name, job }) =>
+      async function* (signal: AbortSignal): AsyncGenerator<LogPiece, void> {
+        for await (const piece of read(job, signal)) yield { ...piece, component: name };
+      },
+  );
+  yield* merge(sources, sources.length, outer);
+}
+
+function chooseComponents({ id, components }: Job, { component, commands }: LogsOptions): Job["components"] {
+  if (component === undefined) return commands === undefined ? components : components.slice(0, 1);
+  const named = components.filter(({ name }) => name === component);
+  if (named.length > 0) return named;
+  const known = components.map(({ name }) => name).join(", ") || "none";
+  throw new ApiError("NOT_FOUND", `job ${id} has no component ${component}; its components: ${known}`);
 }
 
 interface Reading {
@@ -165,7 +220,7 @@ function targetsOf(job: Job, attempt: Attempt, options: LogsOptions): readonly L
     const listed = known.slice(0, 20).join(", ") + (known.length > 20 ? ", ..." : "");
     throw new ApiError(
       "NOT_FOUND",
-      `attempt ${attempt.number} of job ${job.id} has no command ${unknown}; its commands: ${listed || "none"}`,
+      `attempt ${attempt.number} of job ${job.component?.label ?? job.id} has no command ${unknown}; its commands: ${listed || "none"}`,
     );
   }
   return all
@@ -191,7 +246,7 @@ function chosenAttempt(job: Job, { attempt: number, commands }: LogsOptions): At
   const why = job.reason === "" ? "" : `: ${job.reason}`;
   throw new ApiError(
     "FAILED_PRECONDITION",
-    `job ${job.id} ${which}${known}; its state is ${job.state}${why}`,
+    `job ${job.component?.label ?? job.id} ${which}${known}; its state is ${job.state}${why}`,
   );
 }
 

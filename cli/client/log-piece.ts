@@ -4,6 +4,8 @@ export type LogStreamName = "stdout" | "stderr";
 export type LogPiece =
   | {
       readonly kind: "data";
+      /** Set in the logs of a job with components. */
+      readonly component?: string;
       readonly attempt: number;
       /** E.g. `task-0`. */
       readonly command: string;
@@ -19,6 +21,8 @@ export type LogPiece =
   /** The rest of this log is lost: nothing more of it will come. */
   | {
       readonly kind: "lost";
+      /** Set in the logs of a job with components. */
+      readonly component?: string;
       readonly attempt: number;
       readonly command: string;
       readonly stream: LogStreamName;
@@ -29,3 +33,8 @@ export type LogPiece =
       /** The log was read to the end of a copy, or of what a reboot has left. Whether the job wrote more is not known. */
       readonly fromCopy?: true;
     };
+
+/** Such as `stdout of task-0`, or `stdout of task-0 of gen`. */
+export function nameLog({ stream, command, component }: LogPiece): string {
+  return `${stream} of ${command}${component === undefined ? "" : ` of ${component}`}`;
+}

@@ -171,6 +171,7 @@ export function job(fields: Partial<Job> = {}): Job {
     ranMs: 0,
     saveGapMs: 0,
     saveMs: 0,
+    components: [],
     poolEvictions: 0,
     poolRanMs: 0,
     invocation: null,

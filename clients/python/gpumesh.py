@@ -366,7 +366,7 @@ class Mesh:
 
     def wait(self, job: int | str, timeout: float | None = None) -> dict[str, Any]:
         """The job once it has ended and is exported. Raises TimeoutError if that takes longer than `timeout` seconds."""
-        job = self._number(job)
+        job = self._number(str(job).partition("+")[0])
         until = None if timeout is None else time.monotonic() + timeout
         while True:
             found = self.job(job)
@@ -380,7 +380,7 @@ class Mesh:
 
     def cancel(self, job: int | str, now: bool = False) -> None:
         """Ends a job, or all of a range or a pattern. A job has 30 s to save its work unless `now` is true."""
-        is_several = re.search(r"[*?]|^[\d_]+-\d+$", str(job))
+        is_several = re.search(r"[*?+]|^[\d_]+-\d+$", str(job))
         for number in self.select(job, purpose="change") if is_several else [self._number(job)]:
             self.call("CancelJob", jobId=number, requestId=str(uuid.uuid4()), now=now)
 
@@ -404,6 +404,7 @@ class Mesh:
     ) -> Iterator[str]:
         """The lines that a command of the job writes, by default its first one, until the job has ended.
 
+        Of a job with components it reads the main one; "12+gen" names another.
         All attempts come in turn, unless `attempt` names one. With `follow=False`, only what the newest has by now.
         If output was dropped at the log limit before it was read, the rest comes, and then a GpumeshError (data_loss).
         """
@@ -504,6 +505,9 @@ class Mesh:
 
     def _number(self, job):
         """A number, 12_7 for task 7 of array 12, or the name of the newest such job, preferably one submitted here."""
+        whole, plus, component = str(job).partition("+")
+        if plus:
+            return self.select(f"{self._number(whole)}+{component}")[0]
         array, _, index = str(job).partition("_")
         if array.isdigit() and not index:
             return int(array)

@@ -4,12 +4,12 @@ import type { JobSpec } from "./job.ts";
 
 interface Advised {
   readonly id: number;
-  readonly spec: Pick<JobSpec, "member" | "trial">;
+  readonly spec: Pick<JobSpec, "member" | "trial" | "component">;
 }
 
-/** As users type it: `12`, or `12_7` for task 7 of array 12. */
-export function formatJobNumber({ id, spec: { member } }: Advised): string {
-  return member === undefined ? String(id) : `${member.array}_${member.index}`;
+/** As users type it: `12`, or `12_7` for task 7 of array 12. A sidecar has the number of its job. */
+export function formatJobNumber({ id, spec: { member, component } }: Advised): string {
+  return member === undefined ? String(component?.main ?? id) : `${member.array}_${member.index}`;
 }
 
 /** Runs a job again from scratch, as a new job. This works for every kind. */

@@ -1,7 +1,8 @@
 import { secondsOf, type Spent } from "../queueing/account.ts";
-import { sumGoodput, type Goodput } from "../metrics/goodput.ts";
+import { NO_GOODPUT, sumGoodput, type Goodput } from "../metrics/goodput.ts";
 import type { JobSummary, NodeShape } from "./job.ts";
 import { sumGpuTimes, type GpuTime } from "./gpu-time.ts";
+import { isSidecar } from "./components.ts";
 
 /** What the attempts of a job have used together. */
 export interface Used extends Spent {
@@ -86,7 +87,7 @@ export function sumOf({ spec, submittedBy, state, history, used, gpuTime, preemp
     slotSeconds: slots * nodeCount * runSeconds,
     evictions: preemptions,
   };
-  return {
+  const sum = {
     user: submittedBy,
     workspace,
     pool,
@@ -98,6 +99,13 @@ export function sumOf({ spec, submittedBy, state, history, used, gpuTime, preemp
     ...(used ?? estimate),
     ...(gpuTime && { gpuTime }),
   };
+  return isSidecar({ spec }) ? keepResources(sum) : sum;
+}
+
+/** A sidecar adds its resources and their cost. The main component counts the job, and its times. */
+function keepResources({ goodput, ...sum }: JobSum): JobSum {
+  const costs = goodput && { goodput: { ...NO_GOODPUT, cost: goodput.cost, usefulCost: goodput.usefulCost } };
+  return { ...sum, jobs: 0, succeeded: 0, runSeconds: 0, evictions: 0, ...costs };
 }
 
 function isAlike(a: JobSum, b: JobSum): boolean {

@@ -688,6 +688,53 @@ interface JobServer__Output {
    */
   'readyAtMs': (number);
 }
+/**
+ * One of the programs of a job.
+ */
+interface JobComponent__Output {
+  'name': (string);
+  /**
+   * As users write it: `12+gen`.
+   */
+  'label': (string);
+  /**
+   * The number for GetJob, logs, files and tunnels. The main component has that of the job.
+   */
+  'id': (number);
+  /**
+   * The number of the job.
+   */
+  'mainId': (number);
+  /**
+   * As in Job.
+   */
+  'pool': (string);
+  'nodeCount': (number);
+  'gpus'?: (number);
+  'state': (string);
+  /**
+   * The nodes of its newest attempt; empty while it is queued.
+   */
+  'nodes': (string)[];
+  /**
+   * host:port on its first node, and that $PORT; only while it has nodes.
+   */
+  'address': (string);
+  'port': (number);
+  /**
+   * It has a readiness check.
+   */
+  'isServer': (boolean);
+  /**
+   * When the running server passed its check; 0 until then.
+   */
+  'readyAtMs': (number);
+  /**
+   * As in Invocation.
+   */
+  'command': (string);
+  '_gpus'?: "gpus";
+}
 interface Job__Output {
   'id': (number);
   'name': (string);
@@ -839,6 +886,15 @@ interface Job__Output {
    * Set while a job with a readiness check runs.
    */
   'server'?: (JobServer__Output | null);
+  /**
+   * The components of a job that has some, the main one first. Its nodes, GPUs, start and cost are then those of the whole. Its
+   * attempts, invocation, logs and files are those of the main component.
+   */
+  'components': (JobComponent__Output)[];
+  /**
+   * Set if this is not a job of its own, but another component than the main one. Lists leave these out.
+   */
+  'component'?: (JobComponent__Output | null);
   '_isolated'?: "isolated";
   '_lostFiles'?: "lostFiles";
   '_heldBy'?: "heldBy";
@@ -852,6 +908,7 @@ interface Job__Output {
   '_export'?: "export";
   '_warning'?: "warning";
   '_server'?: "server";
+  '_component'?: "component";
 }
 /**
  * The disk space that ended jobs take on a node.
@@ -1382,8 +1439,13 @@ interface HeldShare__Output {
    * The user who submitted the job; absent if its workspace is hidden from the caller.
    */
   'user'?: (string);
+  /**
+   * Set for a component of a job, e.g. `12+gen`. `job_id` is then the `id` of that JobComponent.
+   */
+  'label'?: (string);
   '_exactSlots'?: "exactSlots";
   '_user'?: "user";
+  '_label'?: "label";
 }
 interface Reservation__Output {
   /**
@@ -3425,15 +3487,18 @@ interface ResumeTestCalls {
 declare const PURPOSES: {
   readonly read: {
     readonly states: readonly ["queued", "starting", "running", "terminating", "succeeded", "failed", "cancelled"];
+    readonly component: "itself";
     readonly name: "newest job";
   };
   readonly logs: {
     readonly states: readonly ["queued", "starting", "running", "terminating", "succeeded", "failed", "cancelled"];
+    readonly component: "itself";
     readonly takesSweeps: true;
     readonly name: "newest job";
   };
   readonly wait: {
     readonly states: readonly ["queued", "starting", "running", "terminating", "succeeded", "failed", "cancelled"];
+    readonly component: "job";
     readonly takesSweeps: true;
     readonly name: "newest";
   };
@@ -3466,7 +3531,7 @@ interface Selection {
 }
 interface Selected {
   readonly id: number;
-  /** As users write it: `12`, or `12_7`. */
+  /** As users write it: `12`, `12_7` or `12+gen`. */
   readonly label: string;
   readonly isSweep: boolean;
 }

@@ -105,6 +105,7 @@ import type { Items as _gpumesh_v1_Items, Items__Output as _gpumesh_v1_Items__Ou
 import type { Job as _gpumesh_v1_Job, Job__Output as _gpumesh_v1_Job__Output } from './gpumesh/v1/Job.ts';
 import type { JobArray as _gpumesh_v1_JobArray, JobArray__Output as _gpumesh_v1_JobArray__Output } from './gpumesh/v1/JobArray.ts';
 import type { JobChange as _gpumesh_v1_JobChange, JobChange__Output as _gpumesh_v1_JobChange__Output } from './gpumesh/v1/JobChange.ts';
+import type { JobComponent as _gpumesh_v1_JobComponent, JobComponent__Output as _gpumesh_v1_JobComponent__Output } from './gpumesh/v1/JobComponent.ts';
 import type { JobFile as _gpumesh_v1_JobFile, JobFile__Output as _gpumesh_v1_JobFile__Output } from './gpumesh/v1/JobFile.ts';
 import type { JobFiles as _gpumesh_v1_JobFiles, JobFiles__Output as _gpumesh_v1_JobFiles__Output } from './gpumesh/v1/JobFiles.ts';
 import type { JobFilter as _gpumesh_v1_JobFilter, JobFilter__Output as _gpumesh_v1_JobFilter__Output } from './gpumesh/v1/JobFilter.ts';
@@ -393,6 +394,7 @@ export interface ProtoGrpcType {
       Job: MessageTypeDefinition<_gpumesh_v1_Job, _gpumesh_v1_Job__Output>
       JobArray: MessageTypeDefinition<_gpumesh_v1_JobArray, _gpumesh_v1_JobArray__Output>
       JobChange: MessageTypeDefinition<_gpumesh_v1_JobChange, _gpumesh_v1_JobChange__Output>
+      JobComponent: MessageTypeDefinition<_gpumesh_v1_JobComponent, _gpumesh_v1_JobComponent__Output>
       JobFile: MessageTypeDefinition<_gpumesh_v1_JobFile, _gpumesh_v1_JobFile__Output>
       JobFiles: MessageTypeDefinition<_gpumesh_v1_JobFiles, _gpumesh_v1_JobFiles__Output>
       JobFilter: MessageTypeDefinition<_gpumesh_v1_JobFilter, _gpumesh_v1_JobFilter__Output>

@@ -3,6 +3,7 @@ import { activeAttempt, isLive, type JobSummary } from "../../model/job/job.ts";
 import type { Past } from "../../model/job/save-interval.ts";
 import { declaresSaveOnNotice } from "../../model/job/saves-on-notice.ts";
 import type { StateView } from "../../state/state-view.ts";
+import { isSidecar } from "../../model/job/components.ts";
 
 /** Only so many of the newest jobs count, because clouds change. */
 const RECENT_MAX = 1_000;
@@ -32,7 +33,7 @@ export function pastOfPool(
     seen += 1 + countIndexes(view.array(id)?.together ?? []);
     if (seen > RECENT_MAX) break;
     const other = view.jobs.get(id);
-    if (other?.spec.pool !== job.spec.pool || other.id === job.id) continue;
+    if (other?.spec.pool !== job.spec.pool || other.id === job.id || isSidecar(other)) continue;
     const past = pastOf(other, now);
     evictions += Math.max(0, past.evictions - other.preemptions);
     nodeMs += past.ranMs * other.spec.nodeCount;

@@ -13,6 +13,7 @@ import { findStopFor, listPlannedStops, type PlannedStop } from "../../state/nod
 import type { StateView } from "../../state/state-view.ts";
 import { Visibility } from "../../state/visibility.ts";
 import { asSubmitted } from "./decision.ts";
+import { listWholeJobs } from "./components.ts";
 
 const JOBS_NAMED_MAX = 10;
 
@@ -87,7 +88,10 @@ export function describeStoppedJobs(
 }
 
 function listJobsOn(view: StateView, nodes: readonly NodeId[]): readonly JobRecord[] {
-  const ids = new Set(nodes.flatMap((node) => view.allocationsOf(node)).map(({ job }) => job));
+  const ids = listWholeJobs(
+    view,
+    nodes.flatMap((node) => view.allocationsOf(node)).map(({ job }) => job),
+  );
   return [...ids].flatMap((id) => view.preemptionCosts.get(id)?.job ?? []);
 }
 

@@ -7,6 +7,7 @@ import { nodesWithLogs } from "../../state/artifacts/catalogue.ts";
 import { namedNodes } from "../../state/artifacts/holders.ts";
 import { neededInputs } from "../../state/files/results.ts";
 import type { StateView } from "../../state/state-view.ts";
+import { isSidecar } from "../../model/job/components.ts";
 
 export interface EndedJobs {
   /** Jobs, arrays and sweeps; if empty, all. */
@@ -26,7 +27,8 @@ export function removableJobs(
   { ids, endedBefore, states }: EndedJobs,
 ): { readonly jobs: readonly JobId[] } | NonNullable<ReturnType<typeof whyNotRemovable>> {
   const needed = neededInputs(view);
-  const fits = ({ id, state, removed }: JobSummary): boolean =>
+  const fits = ({ id, spec, state, removed }: JobSummary): boolean =>
+    !isSidecar({ spec }) &&
     !needed.has(id) &&
     removed === undefined &&
     "endedAt" in state &&

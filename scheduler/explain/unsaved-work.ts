@@ -5,13 +5,15 @@ import { declaresSaveOnNotice } from "../../model/job/saves-on-notice.ts";
 import { span } from "../../model/text/span.ts";
 import type { StateView } from "../../state/state-view.ts";
 import type { Visibility } from "../../state/visibility.ts";
+import { isSidecar } from "../../model/job/components.ts";
+import { listWholeJobs } from "./components.ts";
 
 const JOBS_NAMED_MAX = 10;
 
 /** The job itself, or the tasks or trials of this array or sweep that have nodes. */
 export function listActive(view: StateView, id: JobId): readonly JobSummary[] {
   const job = view.job(id);
-  if (job !== undefined) return [job];
+  if (job !== undefined) return isSidecar(job) ? [] : [job];
   return [...view.activeJobs()].filter(({ spec }) => (spec.member?.array ?? spec.trial?.sweep) === id);
 }
 
@@ -43,10 +45,11 @@ export function describeUnsavedWork(jobs: readonly JobSummary[], now: number): s
 /** Such as `job 3 of ann (12m of unsaved work), job 4 of bob`, as far as the viewer may know it. */
 export function describeLosses(
   view: StateView,
-  ids: readonly JobId[],
+  records: readonly JobId[],
   visibility: Visibility,
   now?: number,
 ): string {
+  const ids = listWholeJobs(view, records);
   const named = ids.slice(0, JOBS_NAMED_MAX).map((id) => {
     const job = view.job(id);
     if (job === undefined || !visibility.showsWorkspace(job.spec.workspace)) return `job ${id}`;

@@ -71,8 +71,7 @@ export function usageBy(
     if ("endedAt" in job.state) add(dayOf(job.state.endedAt), sumOf(job));
     else if (job.attempts > 0)
       add(dayOf(now), {
-        ...usedSoFar(job, now),
-        ...goodputUntil(view, job, now),
+        ...usedSoFar(view, job, now),
         ...sumGpuTimes(job.gpuTime, ...sampled(job)),
       });
   }
@@ -103,7 +102,7 @@ function dateOf(day: number): string {
   return formatInstant(day * 86_400_000).slice(0, "2026-05-04".length);
 }
 
-function usedSoFar(job: JobSummary, now: number): JobSum {
+function usedSoFar(view: StateView, job: JobSummary, now: number): JobSum {
   const { runSeconds = 0, gpuSeconds = 0, slotSeconds = 0, evictions = 0 } = job.used ?? {};
   const spent = spentInAttempt(job, now);
   return sumOf({
@@ -113,6 +112,7 @@ function usedSoFar(job: JobSummary, now: number): JobSum {
       gpuSeconds: gpuSeconds + spent.gpuSeconds,
       slotSeconds: slotSeconds + spent.slotSeconds,
       evictions,
+      ...goodputUntil(view, job, now),
     },
   });
 }

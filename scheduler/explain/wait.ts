@@ -3,18 +3,18 @@ import { alternativesOf } from "../../model/job/alternatives.ts";
 import { DEFAULT_POOL, type JobId, type NodeId } from "../../model/ids.ts";
 import { thousandthsEach, WHOLE_GPU } from "../../model/job/gpu-part.ts";
 import { formatInstant } from "../../model/text/instant.ts";
-import type {
-  Attempt,
-  Dependency,
-  JobRecord,
-  JobSpec,
-  JobState,
-  ReservedPart,
-  PartProgress,
+import {
+  activeAttempt,
+  type Dependency,
+  type JobRecord,
+  type JobSpec,
+  type JobState,
+  type ReservedPart,
+  type PartProgress,
 } from "../../model/job/job.ts";
 import { describeNeed } from "../../model/job/link.ts";
 import { REPORT_HOLD, RESTORE_HOLD, type JobHold } from "../../model/job/job-change.ts";
-import { runsUntil, startsBefore } from "../../model/job/time-limits.ts";
+import { startsBefore } from "../../model/job/time-limits.ts";
 import {
   describeHolder,
   gpusRequestedBy,
@@ -45,6 +45,9 @@ import { describeLosses } from "./unsaved-work.ts";
 import type { Demand, NodeFit, WaitReason } from "./wait-reason.ts";
 import { pauseStatus } from "../../state/pause-status.ts";
 import { preemptionBackoffUntil } from "../../model/job/vain-preemptions.ts";
+import { isSidecar, mainId } from "../../model/job/components.ts";
+import { listLiveRecords } from "../../state/components.ts";
+import { findTimeLimit } from "./components.ts";
 
 /** An explanation lists at most this many nodes, and counts the rest. */
 export const NODES_LISTED_MAX = 20;
@@ -63,15 +66,17 @@ export function explainWait(view: StateView, id: JobId, now: number): WaitReason
     return { kind: "paused", summary: pause.summary, nodes: pause.nodes.slice(0, NODES_LISTED_MAX) };
   switch (job?.state.kind) {
     case "queued":
-      return explainQueued(view, job, job.state, now);
+      return isSidecar(job)
+        ? { kind: "dependency", summary: `starts with the other components of job ${mainId(job)}` }
+        : explainQueued(view, job, job.state, now);
     case "starting": {
-      const nodes = nodesNotYet(job.state.attempt, ["prepared"]);
+      const nodes = nodesNotYet([job], ["prepared"]);
       const summary =
         nodes.length > 0 ? `is being prepared on ${listed(nodes)}` : "is prepared, and about to start";
       return { kind: "preparing", summary, nodes: nodes.slice(0, NODES_LISTED_MAX) };
     }
     case "terminating": {
-      const nodes = nodesNotYet(job.state.attempt, ["stopped", "lost"]);
+      const nodes = nodesNotYet(listLiveRecords(view, job), ["stopped", "lost"]);
       const away = nodes.filter((node) => isLost(view, node));
       const { outcome } = job.state;
       const summary =
@@ -80,7 +85,7 @@ export function explainWait(view: StateView, id: JobId, now: number): WaitReason
       return { kind: "stopping", summary, nodes: nodes.slice(0, NODES_LISTED_MAX) };
     }
     case "running": {
-      const away = nodesNotYet(job.state.attempt, ["stopped"]).filter((node) => isLost(view, node));
+      const away = nodesNotYet(listLiveRecords(view, job), ["stopped"]).filter((node) => isLost(view, node));
       return away.length === 0
         ? null
         : { kind: "outOfTouch", summary: outOfTouch(away), nodes: away.slice(0, NODES_LISTED_MAX) };
@@ -248,10 +253,10 @@ function waitsForReservation(
   reserved: readonly ReservedPart[],
   freeAt?: number,
 ): WaitReason {
-  const nodes = reserved.map(({ node }) => node);
+  const nodes = [...new Set(reserved.map(({ node }) => node))];
   const ids = new Set(nodes.flatMap((node) => view.allocationsOf(node)).map(({ job }) => job));
   const holders = [...ids].flatMap((id) => view.liveJob(id) ?? []);
-  const leaving = holders.filter(isEnding).map(({ id }) => id);
+  const leaving = [...new Set(holders.filter(isEnding).map(mainId))];
   const who =
     leaving.length === 0
       ? ""
@@ -259,7 +264,7 @@ function waitsForReservation(
   // The scheduler guesses the ends of jobs without a time limit. Only limits support a time for users.
   const latest = Math.max(
     0,
-    ...holders.filter((job) => !isEnding(job)).map((job) => runsUntil(job) ?? Infinity),
+    ...holders.filter((job) => !isEnding(job)).map((job) => findTimeLimit(view, job) ?? Infinity),
   );
   const when =
     freeAt === undefined || latest === 0 || latest === Infinity ? "" : `, by about ${formatInstant(latest)}`;
@@ -415,8 +420,9 @@ function demandOf({ nodeCount, shape }: JobSpec): Demand {
   };
 }
 
-function nodesNotYet(attempt: Attempt, done: readonly PartProgress["kind"][]): NodeId[] {
-  return attempt.parts.filter((part) => !done.includes(part.progress.kind)).map((part) => part.node);
+function nodesNotYet(records: readonly JobRecord[], done: readonly PartProgress["kind"][]): NodeId[] {
+  const parts = records.flatMap((record) => activeAttempt(record)?.parts ?? []);
+  return [...new Set(parts.filter((part) => !done.includes(part.progress.kind)).map((part) => part.node))];
 }
 
 function listed(nodes: readonly string[]): string {

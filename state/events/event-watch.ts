@@ -8,7 +8,7 @@ import {
   type PoolPlan,
 } from "../../model/pool/pool-plan.ts";
 import type { JobArray } from "../../model/job/job-array.ts";
-import { activeAttempt, isTerminal, type JobSummary } from "../../model/job/job.ts";
+import { activeAttempt, isTerminal, type JobSummary, type Part } from "../../model/job/job.ts";
 import type { MeshEvent } from "../../model/events/mesh-event.ts";
 import { conditionOf } from "../../model/node/node-condition.ts";
 import type { NodeRecord } from "../../model/node/node.ts";
@@ -23,6 +23,8 @@ import {
 } from "./job-events.ts";
 import { NOTICE_FAULTS } from "../../model/node/notice.ts";
 import type { JobExport } from "../../model/job/export.ts";
+import { isSidecar } from "../../model/job/components.ts";
+import { listRecords } from "../components.ts";
 
 type Watched = JobSummary | JobArray | NodeRecord | Machine | PoolPlan | JobExport;
 
@@ -31,6 +33,8 @@ export class EventWatch {
   readonly #known = new Map<RecordKey, Watched>();
   /** The warnings that each job's active attempt has had, without their numbers. */
   readonly #warned = new Map<RecordKey, Set<string>>();
+  /** The sidecars that the present command has changed, as they were before it. */
+  readonly #formerSidecars = new Map<RecordKey, JobSummary | undefined>();
 
   /** Takes note of a record that is restored, without an event. All at once would stop a large state for too long. */
   restored(key: RecordKey, record: StateRecord): void {
@@ -53,6 +57,7 @@ export class EventWatch {
   ): readonly MeshEvent[] {
     const events: MeshEvent[] = [];
     const warnings: (Happening | null)[] = [];
+    this.#formerSidecars.clear();
     for (const key of keys) {
       warnings.push(...this.#warningsAt(view, key));
       const happening = this.#happeningAt(view, key, command.at);
@@ -88,18 +93,35 @@ export class EventWatch {
     return warnings;
   }
 
+  #listSidecarParts(view: StateView, job: JobSummary): readonly Part[] {
+    if (job.spec.component === undefined || isSidecar(job)) return [];
+    return listRecords(view, job)
+      .slice(1)
+      .flatMap((sidecar) => {
+        const key = `job/${sidecar.id}` as const;
+        const before = this.#formerSidecars.get(key) ?? (this.#known.get(key) as JobSummary | undefined);
+        return (activeAttempt(sidecar) ?? (before && activeAttempt(before)))?.parts ?? [];
+      });
+  }
+
   #happeningAt(view: StateView, key: RecordKey, at: number): Happening | null {
     if (!/^(?:job|array|export|node|machine|plan)\//.test(key)) return null;
     const record = recordAt(view, key);
     const before = this.#known.get(key);
     switch (record?.kind) {
       case "job":
+        if (isSidecar(record.job)) this.#formerSidecars.set(key, before as JobSummary | undefined);
         if ("endedAt" in record.job.state) {
           this.#known.delete(key);
           // It ended before, and is removed now.
           if (before === undefined && record.job.state.endedAt !== at) return null;
         } else this.#known.set(key, record.job);
-        return eventOfJob(view, before as JobSummary | undefined, record.job);
+        return eventOfJob(
+          view,
+          before as JobSummary | undefined,
+          record.job,
+          this.#listSidecarParts(view, record.job),
+        );
       case "array":
         this.#known.set(key, record.array);
         return eventOfArray(before as JobArray | undefined, record.array);

@@ -1,3 +1,4 @@
+import type { NodeId } from "../../model/ids.ts";
 import { formatJobNumber } from "../../model/job/advised-commands.ts";
 import { describeIdleWarning, findIdleWarning } from "../../model/job/idle-limit.ts";
 import type { JobArray } from "../../model/job/job-array.ts";
@@ -8,6 +9,7 @@ import {
   type Attempt,
   type JobSummary,
   type JobState,
+  type Part,
 } from "../../model/job/job.ts";
 import { findDisplacement, findRequeuingPreemption } from "../../model/job/preemption.ts";
 import { EVENT_NODES_MAX, type EventKind, type MeshEvent } from "../../model/events/mesh-event.ts";
@@ -18,22 +20,31 @@ import { gpuIndexesOn } from "../nodes/held-gpus.ts";
 import type { StateView } from "../state-view.ts";
 import { pauseStatus } from "../pause-status.ts";
 import { describeExportFailure, type JobExport } from "../../model/job/export.ts";
+import { isSidecar, mainId, nameComponent } from "../../model/job/components.ts";
 
 /** An event without what its command gives it. */
 export type Happening = Omit<MeshEvent, "id" | "at">;
 
 const NODES_NAMED_MAX = 3;
+const OF_SIDECARS: readonly EventKind[] = ["job.paused", "job.resumed", "job.hung", "job.idle"];
 
-/** The event for a change of a job's record; null for none. `before` is undefined for a new or reopened job. */
+/**
+ * The event for a change of a job's record; null for none. `before` is undefined for a new or reopened job. A sidecar changes
+ * its state with its job, so it has events only for its own troubles.
+ *
+ * @param sidecarParts the parts of the attempt that the job's sidecars have, or had before the change
+ */
 export function eventOfJob(
   view: Pick<StateView, "nodes">,
   before: JobSummary | undefined,
   job: JobSummary,
+  sidecarParts: readonly Part[] = [],
 ): Happening | null {
-  const [kind, what] = describePause(view, before, job) ?? describeChange(before, job);
-  if (kind === null) return null;
-  const attempt = activeAttempt(job) ?? (before === undefined ? null : activeAttempt(before));
-  const nodes = attempt?.parts.slice(0, EVENT_NODES_MAX).map(({ node }) => node) ?? [];
+  const [kind, what] = describePause(view, before, job) ?? describeChange(before, job, sidecarParts);
+  if (kind === null || (isSidecar(job) && !OF_SIDECARS.includes(kind))) return null;
+  const own = activeAttempt(job) ?? (before === undefined ? null : activeAttempt(before));
+  const attempt = own && { ...own, parts: [...own.parts, ...sidecarParts] };
+  const nodes = listNodes(attempt?.parts ?? []).slice(0, EVENT_NODES_MAX);
   const preemption = kind === "job.requeued" ? findRequeuingPreemption(job) : null;
   const cause = preemption === null ? "" : `was ${preemption.displacement}, and `;
   return {
@@ -41,8 +52,8 @@ export function eventOfJob(
     ...identifyJob(job),
     ...(preemption !== null && { preempted: true }),
     ...(nodes.length === 0 ? {} : { nodes }),
-    ...(attempt !== null && activeAttempt(job) === null && releasedBy(view, job, attempt)),
-    text: `job ${formatJobNumber(job)} (${job.spec.name}) ${cause}${what}`,
+    ...(attempt !== null && activeAttempt(job) === null && releasedBy(view, job, attempt, nodes)),
+    text: `job ${nameRecord(job)} (${job.spec.name}) ${cause}${what}`,
   };
 }
 
@@ -57,7 +68,7 @@ export function eventsOfWarnings(
   return added.map((warning) => ({
     kind: "job.warning",
     ...identifyJob(job),
-    text: `job ${formatJobNumber(job)} (${job.spec.name}) has a warning: ${warning}`,
+    text: `job ${nameRecord(job)} (${job.spec.name}) has a warning: ${warning}`,
   }));
 }
 
@@ -67,16 +78,30 @@ export function eventOfFailedExport({ jobs }: Pick<StateView, "jobs">, record: J
   return job && text ? { kind: "job.exportFailed", ...identifyJob(job), text } : null;
 }
 
-function identifyJob({ id, spec: { member, pool, workspace }, submittedBy }: JobSummary) {
-  return { job: id, ...(member && { array: member.array }), pool, workspace, user: submittedBy };
+function nameRecord(job: JobSummary): string {
+  return isSidecar(job) ? nameComponent(job) : formatJobNumber(job);
+}
+
+function identifyJob(job: JobSummary) {
+  const { member, pool, workspace } = job.spec;
+  return { job: mainId(job), ...(member && { array: member.array }), pool, workspace, user: job.submittedBy };
+}
+
+/** Components may share a node. */
+function listNodes(parts: readonly Part[]): NodeId[] {
+  return [...new Set(parts.map(({ node }) => node))];
 }
 
 function releasedBy(
   { nodes }: Pick<StateView, "nodes">,
   { history }: JobSummary,
   { placedAt, parts }: Attempt,
+  named: readonly NodeId[],
 ): Pick<Happening, "released"> {
-  const gpus = parts.slice(0, EVENT_NODES_MAX).map((part) => gpuIndexesOn(nodes.get(part.node), part.gpus));
+  const byNode = Map.groupBy(parts, ({ node }) => node);
+  const gpus = named.map((node) =>
+    gpuIndexesOn(nodes.get(node), byNode.get(node)?.flatMap((part) => part.gpus) ?? []),
+  );
   if (gpus.every(({ length }) => length === 0)) return {};
   const past = history.at(-1);
   const outcome = past && findDisplacement(past.outcome);
@@ -117,6 +142,7 @@ function describePause(
 function describeChange(
   before: JobSummary | undefined,
   job: JobSummary,
+  sidecarParts: readonly Part[],
 ): readonly [EventKind | null, string] {
   const { state, hang } = job;
   if (before === undefined) return meaningOf(state, job.reopened ? null : job.submittedBy);
@@ -127,22 +153,26 @@ function describeChange(
     return ["job.idle", `is idle: ${describeIdleWarning(idle, job.spec.pool)}`];
   if (hang !== undefined && hang.total !== before.hang?.total) {
     const next =
-      state.kind === "running" ? `see gpumesh job stacks ${formatJobNumber(job)}` : "its attempt is ended";
+      state.kind === "running" ? `see gpumesh job stacks ${nameRecord(job)}` : "its attempt is ended";
     return ["job.hung", `hangs: no progress since ${formatInstant(hang.since)}; ${next}`];
   }
-  return before.state.kind === state.kind ? [null, ""] : meaningOf(state, null);
+  return before.state.kind === state.kind ? [null, ""] : meaningOf(state, null, sidecarParts);
 }
 
 /** @param newFrom who has just submitted the job; null if it was there before */
-function meaningOf(state: JobState, newFrom: string | null): readonly [EventKind | null, string] {
+function meaningOf(
+  state: JobState,
+  newFrom: string | null,
+  sidecarParts: readonly Part[] = [],
+): readonly [EventKind | null, string] {
   switch (state.kind) {
     case "queued":
       if (newFrom !== null) return ["job.submitted", `was submitted by ${newFrom}`];
       return ["job.requeued", `waits again: ${state.because ?? "it is tried once more"}`];
     case "starting":
-      return ["job.starting", `starts on ${placesOf(state.attempt)}`];
+      return ["job.starting", `starts on ${placesOf(state.attempt, sidecarParts)}`];
     case "running":
-      return ["job.running", `runs on ${placesOf(state.attempt)}`];
+      return ["job.running", `runs on ${placesOf(state.attempt, sidecarParts)}`];
     case "terminating":
       return [null, ""];
     case "succeeded":
@@ -154,9 +184,10 @@ function meaningOf(state: JobState, newFrom: string | null): readonly [EventKind
   }
 }
 
-function placesOf({ parts, number }: Attempt): string {
-  const named = parts.slice(0, NODES_NAMED_MAX).map(({ node }) => node);
-  const more = parts.length - named.length;
+function placesOf({ parts, number }: Attempt, sidecarParts: readonly Part[]): string {
+  const nodes = listNodes([...parts, ...sidecarParts]);
+  const named = nodes.slice(0, NODES_NAMED_MAX);
+  const more = nodes.length - named.length;
   const rest = more === 0 ? "" : ` and ${more} more`;
   return `${named.join(", ")}${rest}${number === 1 ? "" : `, attempt ${number}`}`;
 }

@@ -1,9 +1,10 @@
 import { ApiError } from "../../client/api-error.ts";
-import type { Attempt, LogPiece, LogsOptions, Mesh } from "../../client/client.ts";
+import type { Attempt, Job, LogPiece, LogsOptions, Mesh } from "../../client/client.ts";
 import { note, write, type Cli, type GlobalOptions } from "../../cli.ts";
 import { jsonLine } from "../../output/json.ts";
 import { LineMixer } from "../../output/line-mixer.ts";
 import { LineTimes } from "../../output/line-times.ts";
+import { nameLog } from "../../client/log-piece.ts";
 
 /** The result of `copyLogs`. */
 export interface CopiedLogs {
@@ -15,7 +16,7 @@ export interface CopiedLogs {
 
 /**
  * Copies a job's logs to stdout and stderr as they come. If the job has one command, its bytes pass unchanged.
- * Otherwise each line begins with the name of its command. As JSON, every piece is a line on stdout, with its data in
+ * Otherwise each line begins with the name of its command, or of its component. As JSON, every piece is a line on stdout, with its data in
  * base64.
  */
 export async function copyLogs(
@@ -65,8 +66,8 @@ export function withTimes(writer: PieceWriter, { timestamps }: LogsOptions): Pie
   return {
     add(piece) {
       if (piece.kind === "lost") return writer.add(piece);
-      const { attempt, command, stream, data, writtenAtMs } = piece;
-      return writer.add({ ...piece, data: times.add(`${attempt} ${command} ${stream}`, data, writtenAtMs) });
+      const { attempt, data, writtenAtMs } = piece;
+      return writer.add({ ...piece, data: times.add(`${attempt} ${nameLog(piece)}`, data, writtenAtMs) });
     },
     end: () => writer.end(),
   };
@@ -92,23 +93,34 @@ function jsonWriter(cli: Cli): PieceWriter {
 
 function textWriter(cli: Cli, mesh: Mesh, jobId: number, options: LogsOptions): PieceWriter {
   let attempt = 0;
-  let several = false;
+  let job: Job | undefined;
+  /** Whether each component has several commands in this attempt; a plain job has the key undefined. */
+  const several = new Map<string | undefined, boolean>();
   const lines = new LineMixer(cli);
   const begin = async (number: number): Promise<void> => {
     await lines.end();
-    const { attempts } = await mesh.job(jobId);
-    const why = attempts.findLast((one) => one.number < number)?.reason ?? "";
+    job = await mesh.job(jobId);
+    const why = job.attempts.findLast((one) => one.number < number)?.reason ?? "";
     if (attempt > 0)
       note(cli, `attempt ${number} begins${why === "" ? "" : `; the previous attempt ended: ${why}`}`);
     attempt = number;
-    several = commandCount(attempts, number, options) > 1;
+    several.clear();
+  };
+  const hasSeveral = async (component: string | undefined): Promise<boolean> => {
+    const id = job?.components.find(({ name }) => name === component)?.id ?? jobId;
+    const { attempts = [] } = (id === jobId ? job : await mesh.job(id)) ?? {};
+    return commandCount(attempts, attempt, options) > 1;
   };
   return {
     async add(piece) {
       if (piece.kind === "lost") return;
-      if (piece.attempt !== attempt) await begin(piece.attempt);
-      const { stream, command, data } = piece;
-      return several ? lines.add(stream, `[${command}] `, data) : write(cli[stream], data);
+      // One component's last lines may come after the next attempt of another has begun.
+      if (piece.attempt > attempt) await begin(piece.attempt);
+      const { stream, command, component, data } = piece;
+      if (!several.has(component)) several.set(component, await hasSeveral(component));
+      const names = [options.component === undefined && component, several.get(component) && command];
+      const prefix = names.filter(Boolean).join(" ");
+      return prefix === "" ? write(cli[stream], data) : lines.add(stream, `[${prefix}] `, data);
     },
     end: () => lines.end(),
   };
@@ -120,15 +132,9 @@ function commandCount(attempts: readonly Attempt[], number: number, { commands }
   return attempt?.parts.reduce((sum, part) => sum + part.commands.length, 0) ?? 1;
 }
 
-export function describeLoss({
-  command,
-  stream,
-  attempt,
-  node,
-  reason,
-  fromCopy,
-}: Extract<LogPiece, { kind: "lost" }>): string {
+export function describeLoss(piece: Extract<LogPiece, { kind: "lost" }>): string {
+  const { attempt, node, reason, fromCopy } = piece;
   if (fromCopy)
     return `the output of attempt ${attempt} on node ${node} may lack the last lines: the node was lost or rebooted`;
-  return `the rest of ${stream} of ${command} (attempt ${attempt}) on node ${node} is lost: ${reason}`;
+  return `the rest of ${nameLog(piece)} (attempt ${attempt}) on node ${node} is lost: ${reason}`;
 }

@@ -12,13 +12,16 @@ import { describeItems } from "../map/describe-items.ts";
 import { requestFacts, startFacts } from "./describe-request.ts";
 import { exportFacts } from "./export-status.ts";
 import { listWarnings } from "./warnings.ts";
+import { OPTIONAL_DIRECTORY } from "../../../model/job/describe-command.ts";
+import { describeComponentState } from "../../../model/text/component-state.ts";
 
 /** Describes a job for users. The first line has its state and the reason. */
 export function describeJob(job: Job, failedMembers: readonly Job[] = [], width = Infinity): string {
   const { wait, array } = job;
   const summary = facts([
     ["name", job.name],
-    ...factRows(invocationFacts(job)),
+    ...factRows({ component: job.component ? `${job.component.name} of job ${job.component.mainId}` : "" }),
+    ...factRows({ ...invocationFacts(job), ...(job.components.length > 0 && { command: "" }) }),
     ["priority", job.priority],
     ["pool", job.pool],
     ["nodes", String(job.nodeCount)],
@@ -50,6 +53,7 @@ export function describeJob(job: Job, failedMembers: readonly Job[] = [], width 
       : []),
   ]);
   const parts = [`${describeEnd(job)}\n`, ...describeCuts(job), summary];
+  if (job.components.length > 0) parts.push(describeComponents(job, width));
   if (wait !== null && wait.nodes.length > 0) parts.push(describeWait(wait, width));
   if (failedMembers.length > 0) {
     const rows = failedMembers.map((member) => [jobName(member), String(member.exitCode), member.reason]);
@@ -60,12 +64,27 @@ export function describeJob(job: Job, failedMembers: readonly Job[] = [], width 
   return parts.join("\n");
 }
 
+function describeComponents({ components }: Job, width: number): string {
+  const rows = components.map((one) => [
+    one.label,
+    one.pool,
+    one.nodes.join(",") || String(one.nodeCount),
+    String(one.gpus ?? "all"),
+    describeComponentState(one),
+    one.address,
+    visible(one.command.replace(OPTIONAL_DIRECTORY, "")),
+  ]);
+  return table(["COMPONENT", "POOL", "NODES", "GPUS", "STATE", "ADDRESS", "COMMAND"], rows, width);
+}
+
 const ATTEMPTS_SHOWN_MAX = 10;
 
 function describeAttempts(job: Job, width: number): string {
   const shown = job.attempts.slice(-ATTEMPTS_SHOWN_MAX);
   const rows = shown.flatMap((attempt) => attemptRows(job, attempt));
-  const text = table(TITLES, rows, width) + shown.map(describeIdle).join("");
+  const [main] = job.components;
+  const title = main === undefined ? "" : `Attempts of ${main.label}:\n`;
+  const text = title + table(TITLES, rows, width) + shown.map(describeIdle).join("");
   if (shown.length === job.attempts.length) return text;
   return `${text}These are the newest ${shown.length} attempts. All of them: gpumesh job show ${jobName(job)} --output json\n`;
 }
@@ -152,9 +171,9 @@ export function describeEnd(job: Job): string {
   return visible(`${job.array === null ? "job" : "array"} ${jobName(job)} (${job.name}) ${what}`);
 }
 
-/** Its number, or `12_7` for task 7 of array 12. */
-export function jobName({ id, member }: Pick<Job, "id" | "member">): string {
-  return member === null ? String(id) : `${member.arrayId}_${member.index}`;
+/** Its number, `12_7` for task 7 of array 12, or `12+gen` for a sidecar. */
+export function jobName({ id, member, component }: Pick<Job, "id" | "member" | "component">): string {
+  return member === null ? (component?.label ?? String(id)) : `${member.arrayId}_${member.index}`;
 }
 
 /** The parameters of a trial of a sweep. */
@@ -171,10 +190,9 @@ function membersOf({ members, indexes, atOnce }: NonNullable<Job["array"]>): str
 const TITLES = ["ATTEMPT", "NODE", "GPUS", "SLOTS", "STATE", "STARTED", "RAN", "REASON"];
 
 /** One row for each node of the attempt. The first row also has what is true for the whole attempt. */
-function attemptRows(
-  { gpus = 0, nodeCount, attempts }: Job,
-  attempt: Attempt,
-): readonly (readonly string[])[] {
+function attemptRows(job: Job, attempt: Attempt): readonly (readonly string[])[] {
+  const { attempts } = job;
+  const { gpus = 0, nodeCount } = job.components[0] ?? job;
   // An ended attempt has no record of its GPUs, but the last one had the job's.
   const had = attempt === attempts.at(-1) && gpus > 0 ? String(Number((gpus / nodeCount).toFixed(3))) : "";
   const ended = attempt.endedAtMs > 0 && attempt.startedAtMs > 0;

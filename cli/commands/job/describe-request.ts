@@ -11,7 +11,7 @@ const readSpec = ({ specJson }: Job): Partial<JobSpec> => JSON.parse(specJson ||
 /** The rows of `job show` on the job's resources. */
 export function requestFacts(job: Job): Readonly<Record<string, string>> {
   const { shape, maxRunSeconds, fromPool } = readSpec(job);
-  const whole = shape?.kind === "wholeNode" ? ", on whole nodes" : "";
+  const whole = shape?.kind === "wholeNode" && job.components.length === 0 ? ", on whole nodes" : "";
   return {
     GPUs: job.gpus ? `${job.gpus}${whole}` : "",
     "time limit": maxRunSeconds === undefined ? "" : span(maxRunSeconds * 1_000),
@@ -37,10 +37,12 @@ export function describeRequest(job: Job): string {
   const each = job.array === null ? "" : " for each task";
   const nodes = count(job.nodeCount, "node");
   const takes =
-    shape?.kind === "wholeNode"
-      ? gpus !== 0 &&
-        `takes ${gpus === undefined ? "all GPUs" : `${count(gpus, "GPU")}, all`} of ${nodes}${each} (for fewer: --gpus N)`
-      : gpus && `takes ${count(gpus, "GPU")}${each}`;
+    job.components.length > 0
+      ? job.gpus && `takes ${count(job.gpus, "GPU")} in ${job.components.length} components`
+      : shape?.kind === "wholeNode"
+        ? gpus !== 0 &&
+          `takes ${gpus === undefined ? "all GPUs" : `${count(gpus, "GPU")}, all`} of ${nodes}${each} (for fewer: --gpus N)`
+        : gpus && `takes ${count(gpus, "GPU")}${each}`;
   const defaults = fromPool && `has from pool ${job.pool}: ${describeDefaults(fromPool)}`;
   const parts = [takes, defaults].filter(Boolean);
   return parts.length === 0 ? "" : `job ${job.id} ${parts.join(", and ")}`;

@@ -1,6 +1,6 @@
 import { Option, type Command } from "commander";
 import { withMesh, type Bind } from "../../cli.ts";
-import { checkOneJob, jobNamed } from "./choice/job-words.ts";
+import { checkOneJob, jobOrComponentNamed } from "./choice/job-words.ts";
 import { runExecSession, commandLineOrShell } from "./exec-session.ts";
 import { wholeNumber } from "../whole-number.ts";
 
@@ -11,7 +11,7 @@ export function addExecCommand(group: Command, bind: Bind): void {
     .description(
       "run a command beside a rank, with the rank's user, environment, folder and GPUs; exits with the command's code",
     )
-    .argument("<id>", "the job's number or name")
+    .argument("<id>", "the job's number or name; 12+gen for a component")
     .argument("[command...]", "after `--`; a single word is run as a shell command line (default: a shell)")
     .option("--rank <number>", "beside this rank (default: 0)")
     .addOption(
@@ -24,7 +24,7 @@ export function addExecCommand(group: Command, bind: Bind): void {
       const rank = wholeNumber("--rank", options.rank) ?? 0;
       const commandLine = commandLineOrShell(words);
       return withMesh(cli, options, async (mesh) => {
-        const id = await jobNamed(mesh, word);
+        const id = await jobOrComponentNamed(mesh, word);
         return runExecSession(cli, (how) =>
           mesh.exec(id, { ...how, commandLine, rank, node: options.node ?? "" }),
         );

@@ -6,7 +6,7 @@ import { shellWord } from "../../../model/text/shell-word.ts";
 import type { JobFile, Mesh } from "../../client/client.ts";
 import { note, present, print, withMesh, type Bind, type Cli } from "../../cli.ts";
 import { FETCHED_MARK } from "../submit/code/file-names.ts";
-import { jobNamed } from "./choice/job-words.ts";
+import { jobOrComponentNamed } from "./choice/job-words.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { formatBytes } from "../../../runtime/byte-size.ts";
 import { hasErrorCode } from "../../../runtime/errors.ts";
@@ -59,7 +59,7 @@ export function addFilesCommand(group: Command, bind: Bind): void {
   const files = group
     .command("files")
     .description("show what a job has written into its folders on its nodes; get, cat and tail fetch it")
-    .argument("<id>", "the job's number or name");
+    .argument("<id>", "the job's number or name; 12+gen for a component");
   bind<FilesFlags>(withChoice(files), async (cli, options, [word]) =>
     withMesh(cli, options, async (mesh) => {
       const { kind, id, list, isWhole } = await listed(cli, mesh, word, options, []);
@@ -84,7 +84,7 @@ export function addFilesCommand(group: Command, bind: Bind): void {
     .description(
       "fetch the files, into a folder for each array task or trial, and for each node if there are several",
     )
-    .argument("<id>", "the job's number or name")
+    .argument("<id>", "the job's number or name; 12+gen for a component")
     .argument("[path...]", "only these files and folders, such as model.pt; may hold * and ?")
     .option("--to <folder>", "where they go (default: job-ID, or job-ID-checkpoint)")
     .option("--merge", "put the files of all nodes into one tree, and name conflicts")
@@ -113,7 +113,7 @@ export function addFilesCommand(group: Command, bind: Bind): void {
   const cat = files
     .command("cat")
     .description("print a file")
-    .argument("<id>", "the job's number or name")
+    .argument("<id>", "the job's number or name; 12+gen for a component")
     .argument("<path>", "the file, such as model.json")
     .option("--unchecked", "print it even if it is damaged");
   bind<FilesFlags & { readonly unchecked?: true }>(withChoice(cat), async (cli, options, [word, path = ""]) =>
@@ -129,7 +129,7 @@ export function addFilesCommand(group: Command, bind: Bind): void {
   const tail = files
     .command("tail")
     .description("print the last lines of a file")
-    .argument("<id>", "the job's number or name")
+    .argument("<id>", "the job's number or name; 12+gen for a component")
     .argument("<path>", "the file, such as metrics.csv")
     .option("-n, --lines <number>", `so many (default: ${LINES_DEFAULT})`)
     .option("-f, --follow", "continue as the file grows, until the job has ended");
@@ -275,7 +275,7 @@ async function listed(
       "--checkpoint always takes the newest checkpoint from all nodes: leave out --attempt and --node",
       EXIT.usage,
     );
-  const id = await jobNamed(mesh, word);
+  const id = await jobOrComponentNamed(mesh, word);
   const found = await mesh
     .jobFiles(id, { attempt: attemptOf(options), checkpoint })
     .catch(async (error: unknown) => {

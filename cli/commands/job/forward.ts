@@ -4,10 +4,11 @@ import { describeWrongNode } from "../../../model/job/wrong-node.ts";
 import { collect } from "../../../runtime/repeated-options.ts";
 import type { Forward, ForwardOptions, Job, Mesh } from "../../client/client.ts";
 import { note, print, withMesh, type Bind, type Cli } from "../../cli.ts";
-import { checkOneJob, jobNamed } from "./choice/job-words.ts";
+import { checkOneJob, jobOrComponentNamed } from "./choice/job-words.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { describeEnd } from "./describe-job.ts";
 import { wholeNumber } from "../whole-number.ts";
+import { parseJobWord } from "../../../model/job/selection/job-word.ts";
 
 /** `gpumesh job forward` */
 export function addForwardCommand(group: Command, bind: Bind): void {
@@ -16,7 +17,7 @@ export function addForwardCommand(group: Command, bind: Bind): void {
     .description(
       "open ports of a job on this machine, e.g. for a notebook or TensorBoard, until the job ends or Ctrl-C",
     )
-    .argument("<id>", "the job's number or name")
+    .argument("<id>", "the job's number or name; 12+gen for a component")
     .argument(
       "[ports...]",
       "ports of the job, with the same numbers here: 8888; JOB:LOCAL is the reverse of -L (default: a server's $PORT)",
@@ -37,14 +38,15 @@ export function addForwardCommand(group: Command, bind: Bind): void {
       const place = { rank: wholeNumber("--rank", options.rank) ?? 0, node: options.node ?? "" };
       const wanted = [...ports.map(portPair), ...(options.listen ?? []).map(listenPair)];
       return withMesh(cli, options, async (mesh) => {
-        const id = await jobNamed(mesh, word);
-        if (wanted.length === 0) wanted.push(findServerPort(await mesh.job(id)));
+        const id = await jobOrComponentNamed(mesh, word);
+        const name = parseJobWord(word ?? "").kind === "component" ? `${word}` : `${id}`;
+        if (wanted.length === 0) wanted.push(findServerPort(await mesh.job(id), name));
         if (place.node !== "") checkNode(await mesh.job(id), place.node);
         const stopped = new AbortController();
         const release = cli.onInterrupt(() => stopped.abort());
         const forwards: Forward[] = [];
         try {
-          for (const pair of wanted) forwards.push(await open(cli, mesh, id, place, pair));
+          for (const pair of wanted) forwards.push(await open(cli, mesh, { id, name }, place, pair));
           note(cli, describeEnd(await mesh.wait(id, { signal: stopped.signal })));
           return EXIT.ok;
         } catch (error) {
@@ -60,16 +62,19 @@ export function addForwardCommand(group: Command, bind: Bind): void {
 }
 
 /** The mesh would refuse only the first connection. A job that does not run yet may still get the node. */
-function checkNode({ id, state, attempts }: Job, node: string): void {
+function checkNode({ id, component, state, attempts }: Job, node: string): void {
   const nodes = attempts.at(-1)?.parts.map((part) => part.node) ?? [];
   if (state === "running" && !nodes.includes(node))
-    throw new CliError(describeWrongNode(id, node, nodes), EXIT.failed);
+    throw new CliError(describeWrongNode(component?.label ?? id, node, nodes), EXIT.failed);
 }
 
 /** Each attempt has another port, so the mesh looks it up for each connection. */
-function findServerPort({ specJson }: Job): PortPair {
-  if ((JSON.parse(specJson) as JobSpec).ready !== undefined) return { port: 0, localPort: 0 };
-  throw new CliError(`name a port of the job: ${USAGE}`, EXIT.usage);
+function findServerPort({ specJson, components }: Job, name: string): PortPair {
+  if (name.includes("+") || (JSON.parse(specJson) as JobSpec).ready !== undefined)
+    return { port: 0, localPort: 0 };
+  const servers = components.filter(({ isServer }) => isServer).map(({ label }) => label);
+  const other = servers.length === 0 ? "" : `name a server (${servers.join(", ")}), or `;
+  throw new CliError(`${other}name a port of the job: ${USAGE}`, EXIT.usage);
 }
 
 interface PortPair {
@@ -80,7 +85,7 @@ interface PortPair {
 async function open(
   cli: Cli,
   mesh: Mesh,
-  id: number,
+  { id, name }: { readonly id: number; readonly name: string },
   place: Required<Pick<ForwardOptions, "rank" | "node">>,
   { port, localPort }: PortPair,
 ): Promise<Forward> {
@@ -90,10 +95,10 @@ async function open(
     const code = error instanceof Error && "code" in error ? error.code : undefined;
     if (code !== "EADDRINUSE" && code !== "EACCES") throw error;
     const why = code === "EACCES" ? "requires root" : "is taken, perhaps by another forward";
-    const cure = `choose another port, e.g. gpumesh job forward ${id} -L 0:${port} for any free port`;
+    const cure = `choose another port, e.g. gpumesh job forward ${name} -L 0:${port} for any free port`;
     throw new CliError(`port ${localPort} of this machine ${why}: ${cure}`, EXIT.failed);
   });
-  await print(cli, `http://localhost:${forward.localPort} is ${named} of job ${id}\n`);
+  await print(cli, `http://localhost:${forward.localPort} is ${named} of job ${name}\n`);
   return forward;
 }
 

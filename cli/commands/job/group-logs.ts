@@ -6,12 +6,15 @@ import { LineMixer } from "../../output/line-mixer.ts";
 import { isRefusedAsSweep } from "./choice/job-words.ts";
 import { withTimes, writePieces, type CopiedLogs, type PieceWriter } from "./copy-logs.ts";
 import { jobName } from "./describe-job.ts";
+import { defined } from "../../../model/defined.ts";
 
 const MEMBERS_AT_ONCE = 64;
 
 interface GroupOptions extends LogsOptions {
   /** Throws if the options do not fit this job. */
   readonly check: (job: Job) => Promise<void>;
+  /** The jobs of which only the main component is meant, with its name. */
+  readonly components?: ReadonlyMap<number, string>;
 }
 
 /** A job, the tasks of an array, or the trials of a sweep. */
@@ -30,7 +33,7 @@ export async function copyGroupLogs(
   { output }: Pick<GlobalOptions, "output">,
   mesh: Mesh,
   ids: readonly number[],
-  { check, ...options }: GroupOptions,
+  { check, components, ...options }: GroupOptions,
 ): Promise<CopiedLogs> {
   let [lost, hasGap, hasStarted] = [0, false, false];
   const left = new AbortController();
@@ -46,7 +49,8 @@ export async function copyGroupLogs(
     if (options.attempt === undefined && newest > 1)
       report(`has had ${newest} attempts; to see an earlier one, add --attempt ${newest - 1}`);
     try {
-      const copied = await writePieces(mesh.logs(member.id, { ...options, signal }), writer, report);
+      const asked = { ...options, ...defined({ component: components?.get(member.id) }), signal };
+      const copied = await writePieces(mesh.logs(member.id, asked), writer, report);
       lost += copied.lost;
       hasGap ||= copied.hasGap;
     } catch (error) {
@@ -142,8 +146,11 @@ function prefixedLines(lines: LineMixer, member: Job): PieceWriter {
   return {
     async add(piece) {
       if (piece.kind === "lost") return;
-      const { stream, command, data } = piece;
-      const prefix = commands.size > 1 ? `[${jobName(member)} ${command}] ` : `[${jobName(member)}] `;
+      const { stream, command, component, data } = piece;
+      const prefix =
+        component === undefined
+          ? `[${jobName(member)}${commands.size > 1 ? ` ${command}` : ""}] `
+          : `[${member.id}+${component} ${command}] `;
       prefixes.add(prefix);
       await lines.add(stream, prefix, data);
     },

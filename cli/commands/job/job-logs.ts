@@ -1,7 +1,7 @@
 import { Option, type Command } from "commander";
 import { namesOne, parseJobWord } from "../../../model/job/selection/job-word.ts";
 import { collect } from "../../../runtime/repeated-options.ts";
-import type { Job, LogsOptions, Mesh } from "../../client/client.ts";
+import type { Job, LogsOptions, Mesh, Selected } from "../../client/client.ts";
 import { note, withMesh, type Bind, type Cli, type GlobalOptions } from "../../cli.ts";
 import { noteLeftOut } from "../submit/code/left-out.ts";
 import { addChoice, type ChoiceFlags } from "./choice/chosen-jobs.ts";
@@ -13,6 +13,7 @@ import { copyLogs } from "./copy-logs.ts";
 import { describeEnd } from "./describe-job.ts";
 import { copyGroupLogs, findJob } from "./group-logs.ts";
 import { describeOtherAttempts } from "./other-attempts.ts";
+import { defined } from "../../../model/defined.ts";
 
 interface LogsFlags extends ChoiceFlags {
   readonly follow?: true;
@@ -30,7 +31,7 @@ interface LogsFlags extends ChoiceFlags {
 export function addJobLogsCommand(group: Command, bind: Bind): void {
   const command = group
     .command("logs")
-    .description("the output of jobs, arrays or sweeps: stdout on stdout, stderr on stderr")
+    .description("the output of jobs, components, arrays or sweeps: stdout on stdout, stderr on stderr")
     .option("-f, --follow", "continue until the job has ended; Ctrl-C leaves the job running")
     .option("-n, --tail <lines>", "begin with so many last lines of each command")
     .option("--since <time>", "begin with what was written since then, such as 10m or 2026-12-24T18:00Z")
@@ -47,8 +48,8 @@ export function addJobLogsCommand(group: Command, bind: Bind): void {
     // The form of the output does not depend on how many jobs a pattern matches.
     const isOne = words.length === 1 && words.map(parseJobWord).every(namesOne);
     return withMesh(cli, options, async (mesh) => {
-      const ids = (await selectJobs(cli, mesh, selection)).map(({ id }) => id).toSorted((a, b) => a - b);
-      return showLogs(cli, options, mesh, { ids, isOne }, chosen);
+      const selected = (await selectJobs(cli, mesh, selection)).toSorted((a, b) => a.id - b.id);
+      return showLogs(cli, options, mesh, { selected, isOne }, chosen);
     });
   });
 }
@@ -57,9 +58,16 @@ async function showLogs(
   cli: Cli,
   options: GlobalOptions,
   mesh: Mesh,
-  { ids, isOne }: { readonly ids: readonly number[]; readonly isOne: boolean },
+  { selected, isOne }: { readonly selected: readonly Selected[]; readonly isOne: boolean },
   { logs, rank }: Chosen,
 ): Promise<number> {
+  const ids = selected.map(({ id }) => id);
+  // The main component has the number of the whole, so only its label tells them apart.
+  const components = new Map(
+    selected.flatMap(({ id, label }) =>
+      label.startsWith(`${id}+`) ? [[id, label.slice(`${id}+`.length)]] : [],
+    ),
+  );
   const detached = new AbortController();
   const release = cli.onInterrupt(() => detached.abort());
   const asked = { ...logs, signal: detached.signal };
@@ -69,8 +77,11 @@ async function showLogs(
     if (only) await check(only);
     if (only && logs.attempt === undefined) noteOtherAttempts(cli, only);
     const { lost, hasGap } = await (only?.array === null
-      ? copyLogs(cli, options, mesh, only.id, asked)
-      : copyGroupLogs(cli, options, mesh, ids, { ...asked, check }));
+      ? copyLogs(cli, options, mesh, only.id, {
+          ...asked,
+          ...defined({ component: components.get(only.id) }),
+        })
+      : copyGroupLogs(cli, options, mesh, ids, { ...asked, check, components }));
     // The job may have failed before it wrote any output.
     const job = only && logs.follow === true ? await mesh.job(only.id) : null;
     if (job?.state === "failed" || job?.state === "cancelled") note(cli, describeEnd(job));
@@ -79,7 +90,7 @@ async function showLogs(
   } catch (error) {
     if (!detached.signal.aborted) throw error;
     const again = isOne
-      ? `the job continues. To follow it again: gpumesh job logs -f ${ids[0]}`
+      ? `the job continues. To follow it again: gpumesh job logs -f ${selected[0]?.label}`
       : "the jobs continue.";
     note(cli, `\nDetached; ${again}`);
     return EXIT.interrupted;
@@ -89,6 +100,12 @@ async function showLogs(
 }
 
 function noteOtherAttempts(cli: Cli, job: Job): void {
+  // The servers of an attempt may have output although the main component has none.
+  if (job.components.length > 0) {
+    const shown = job.attempts.findLast(({ placedAtMs }) => placedAtMs <= job.startedAtMs);
+    const others = shown && describeOtherAttempts(job, shown.number);
+    return others ? note(cli, others) : undefined;
+  }
   const shown = job.attempts.findLast(({ startedAtMs }) => startedAtMs > 0);
   const withOutput = job.attempts.filter(({ parts }) => parts.some(({ commands }) => commands.length > 0));
   const others = shown && describeOtherAttempts({ ...job, attempts: withOutput }, shown.number);

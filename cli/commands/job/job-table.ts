@@ -56,7 +56,7 @@ function describeGroup({ kind, sweep, array }: JobSummary__Output): string {
 
 function shortenReason(whole: string): string {
   // `job show` names the command and its node.
-  const reason = whole.replace(/^\S+ on node \S+ exited with (code \d+)/, "$1");
+  const reason = whole.replace(/^(component \w+: )?\S+ on node \S+ exited with (code \d+)/, "$1$2");
   const kept = Array.from(reason).slice(0, REASON_LENGTH_MAX).join("");
   return kept === reason ? reason : `${kept}...`;
 }

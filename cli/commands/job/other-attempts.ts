@@ -2,12 +2,12 @@ import { ApiError } from "../../client/api-error.ts";
 import type { Job, JobFile, Mesh } from "../../client/client.ts";
 
 /** Says which attempt a command shows, and how to see the others. Null for a job without others. */
-export function describeOtherAttempts({ id, attempts }: Job, shown: number): string | null {
+export function describeOtherAttempts({ id, component, attempts }: Job, shown: number): string | null {
   const others = attempts.map(({ number }) => number).filter((number) => number !== shown);
   const newest = others.pop();
   if (newest === undefined) return null;
   const older = others.length === 0 ? "" : ` (or ${others.join(", ")})`;
-  return `this is attempt ${shown} of job ${id}; to see another, add --attempt ${newest}${older}`;
+  return `this is attempt ${shown} of job ${component?.label ?? id}; to see another, add --attempt ${newest}${older}`;
 }
 
 /**

@@ -67,6 +67,8 @@ export async function reportStateChanges(
       const remarks = [describeRestart(job), describeExportProblem(job)];
       const lines = remarks.filter(Boolean).map((text) => `job ${jobId}: ${text}`);
       [...lines, ...describeWarnings(job)].forEach(noteOnce);
+      if (job.state === "starting" && job.reason.startsWith("waits for "))
+        noteOnce(`job ${jobId} ${job.reason}`);
       if (job.state !== "queued" || job.reason === told) continue;
       timer = setTimeout(() => {
         tellRequest(job);

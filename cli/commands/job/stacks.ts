@@ -3,10 +3,10 @@ import { errorMessage } from "../../../runtime/errors.ts";
 import { readStacksScript } from "../../../runtime/stacks.ts";
 import type { Job, Mesh } from "../../client/client.ts";
 import { present, withMesh, type Bind } from "../../cli.ts";
-import { checkOneJob, jobNamed } from "./choice/job-words.ts";
+import { checkOneJob, jobOrComponentNamed } from "./choice/job-words.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { visibleLines } from "../../output/visible.ts";
-import { describeEnd } from "./describe-job.ts";
+import { describeEnd, jobName } from "./describe-job.ts";
 import { wholeNumber } from "../whole-number.ts";
 
 /** The number of nodes that are asked at the same time. */
@@ -21,16 +21,16 @@ export function addStacksCommand(group: Command, bind: Bind): void {
       "after",
       "\nReading a stack pauses the process, for at most 5 s each. Other ranks may wait for it meanwhile.",
     )
-    .argument("<id>", "the job's number or name")
+    .argument("<id>", "the job's number or name; 12+gen for a component")
     .option("--rank <number>", "only the processes of this rank, as MPI or torchrun count them");
   bind<{ readonly rank?: string }>(command, async (cli, options, [word]) => {
     checkOneJob(word);
     const rank = wholeNumber("--rank", options.rank);
     return withMesh(cli, options, async (mesh) => {
-      const job = await mesh.job(await jobNamed(mesh, word));
+      const job = await mesh.job(await jobOrComponentNamed(mesh, word));
       const shown = await findStacks(mesh, job, rank);
       if (shown.length === 0 && rank !== undefined)
-        throw new CliError(`no process of job ${job.id} has rank ${rank}`, EXIT.failed);
+        throw new CliError(`no process of job ${jobName(job)} has rank ${rank}`, EXIT.failed);
       await present(cli, options, shown, () => shown.map(describeStacks).join("\n"));
       return shown.some(({ problem }) => problem !== "") ? EXIT.failed : EXIT.ok;
     });

@@ -40,7 +40,13 @@ export function describeNode(node: Node, leftovers: Leftovers | null = null): st
         node.shares.map((share) => shareRow(share, node)),
       ),
     );
-  if (node.gpus.length > 0) parts.push(table(GPU_TITLES, node.gpus.map(gpuRow)));
+  if (node.gpus.length > 0)
+    parts.push(
+      table(
+        GPU_TITLES,
+        node.gpus.map((gpu) => gpuRow(gpu, node.shares)),
+      ),
+    );
   const readings = node.gpus.flatMap(readingRows);
   if (readings.length > 0) parts.push(table(READING_TITLES, readings));
   if (node.interfaces.length > 0) parts.push(table(INTERFACE_TITLES, node.interfaces.map(interfaceRow)));
@@ -117,7 +123,7 @@ const SHARE_TITLES = ["JOB", "NAME", "STATE", "ATTEMPT", "GPUS", "SLOTS", "MEMOR
 
 function shareRow(share: HeldShare, { drain }: Node): readonly string[] {
   return [
-    String(share.jobId),
+    share.label ?? String(share.jobId),
     share.name,
     share.state,
     String(share.attempt),
@@ -147,8 +153,8 @@ function holdsUntil(limitMs: number, deadlineMs: number): string {
 
 const GPU_TITLES = ["GPU", "TYPE", "MEMORY", "NEAREST", "STATE", "UUID"];
 
-function gpuRow(gpu: Gpu): readonly string[] {
-  const { jobIds } = gpu;
+function gpuRow(gpu: Gpu, shares: readonly HeldShare[]): readonly string[] {
+  const jobIds = gpu.jobIds.map((id) => shares.find(({ jobId }) => jobId === id)?.label ?? id);
   const use = jobIds.length === 0 ? "free" : `${jobIds.length === 1 ? "job" : "jobs"} ${jobIds.join(", ")}`;
   const fault = gpu.healthy ? gpu.withheld : `unhealthy since ${instant(gpu.sickSinceMs)}`;
   return [

@@ -5,7 +5,7 @@ import type { Command } from "commander";
 import { shellWord } from "../../../model/text/shell-word.ts";
 import { present, withMesh, type Bind, type Cli, type GlobalOptions } from "../../cli.ts";
 import { EXIT } from "../../exit-code.ts";
-import { jobNamed } from "../job/choice/job-words.ts";
+import { jobOrComponentNamed } from "../job/choice/job-words.ts";
 
 /** `gpumesh ssh-config`, and the proxy that its entry calls. */
 export function addSshCommands(program: Command, bind: Bind): void {
@@ -50,7 +50,7 @@ Host *.gpumesh
     const key = options.keys === undefined ? generateHostKey() : openHostKey(options.keys).key;
     const { serveSsh } = await import("./ssh-server.ts");
     return withMesh(cli, options, async (mesh) => {
-      await serveSsh(cli, mesh, await jobNamed(mesh, host.replace(/\.gpumesh$/, "")), {
+      await serveSsh(cli, mesh, await jobOrComponentNamed(mesh, host.replace(/\.gpumesh$/, "")), {
         host: typed ?? host,
         key,
       });

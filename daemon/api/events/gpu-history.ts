@@ -5,6 +5,7 @@ import type { NodeId } from "../../../model/ids.ts";
 import { activeAttempt } from "../../../model/job/job.ts";
 import { gpuIndexesOn } from "../../../state/nodes/held-gpus.ts";
 import type { StateView } from "../../../state/state-view.ts";
+import { mainId } from "../../../model/job/components.ts";
 
 const ALLOCATIONS_MAX = 2_000;
 
@@ -30,7 +31,15 @@ function* present(view: StateView, { nodes, isSeen }: Query): Generator<GpuAlloc
       if (job === undefined || gpus.length === 0 || !isSeen(job.spec.workspace)) continue;
       const gpuIndexes = gpuIndexesOn(view.nodes.get(node), gpus);
       const fromMs = activeAttempt(job)?.placedAt ?? 0;
-      yield { jobId, name: job.spec.name, user: job.submittedBy, node, gpuIndexes, fromMs, untilMs: 0 };
+      yield {
+        jobId: mainId(job),
+        name: job.spec.name,
+        user: job.submittedBy,
+        node,
+        gpuIndexes,
+        fromMs,
+        untilMs: 0,
+      };
     }
 }
 

@@ -2,6 +2,7 @@ import { thousandthsEach, WHOLE_GPU } from "../../../model/job/gpu-part.ts";
 import { activeAttempt, type JobRecord, type JobSummary } from "../../../model/job/job.ts";
 import type { StateView } from "../../../state/state-view.ts";
 import type { ApiContext } from "../api-context.ts";
+import { listRecords } from "../../../state/components.ts";
 
 /** A running job that has done nothing for long. */
 export interface IdleJob {
@@ -41,6 +42,14 @@ export function countGpus({ nodes }: Pick<StateView, "nodes">, job: JobSummary):
   if (activeAttempt(job) !== null) return gpusOf(job);
   const counts = job.history.at(-1)?.nodes.map((node) => nodes.get(node)?.facts?.inventory.gpus.length);
   return counts?.every((count) => count !== undefined)
+    ? counts.reduce((sum, count) => sum + count, 0)
+    : undefined;
+}
+
+/** The same for all components of a job. */
+export function countAllGpus(view: StateView, job: JobSummary): number | undefined {
+  const counts = listRecords(view, job).map((record) => countGpus(view, record));
+  return counts.every((count) => count !== undefined)
     ? counts.reduce((sum, count) => sum + count, 0)
     : undefined;
 }

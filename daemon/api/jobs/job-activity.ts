@@ -69,8 +69,8 @@ function savingReason(parts: readonly SaidPart[]): string | null {
  * been idle. If only some nodes are idle, the text names the first of them, because the others may wait for it in a
  * busy loop.
  */
-function hangingReason({ id }: Job, parts: readonly SaidPart[]): string {
-  const stacks = `see gpumesh job stacks ${Number(id)}`;
+function hangingReason({ id, component }: Job, parts: readonly SaidPart[]): string {
+  const stacks = `see gpumesh job stacks ${component?.label ?? Number(id)}`;
   const failed = parts.find(({ activity }) => activity?.rankFailed);
   if (failed !== undefined) return `${failed.activity?.text}; ${stacks}`;
   const since = parts.map(({ activity }) => activity?.stillSinceMs ?? 0);

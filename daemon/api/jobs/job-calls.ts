@@ -38,6 +38,8 @@ import { presentWarnings } from "./present-warnings.ts";
 import { isOver } from "../../../state/sweep-outcome.ts";
 import { findSweep, stopSweep } from "./sweep-calls.ts";
 import { withLiveReading } from "./present-trials.ts";
+import { isSidecar, nameComponent } from "../../../model/job/components.ts";
+import { presentComponents } from "./present-components.ts";
 
 type StateView = ReturnType<Store["view"]>;
 
@@ -235,10 +237,19 @@ export function findAny(store: Store, id: number): JobSummary | JobArray {
 export function presentAny(
   view: StateView,
   found: JobSummary | JobArray,
+  context: Pick<ApiContext, "now" | "activityOf">,
+): Job {
+  if ("together" in found) return presentArray(view, found, context.now());
+  return presentComponents(view, found, (record) => presentRecord(view, record, context));
+}
+
+function presentRecord(
+  view: StateView,
+  found: JobSummary,
   { now, activityOf }: Pick<ApiContext, "now" | "activityOf">,
 ): Job {
-  if ("together" in found) return presentArray(view, found, now());
-  const job = presentJob(view, withLiveReading(found, activityOf), now());
+  const own = presentJob(view, withLiveReading(found, activityOf), now());
+  const job = isSidecar(found) ? { ...own, component: { label: nameComponent(found) } } : own;
   const { id, state } = found;
   const live =
     "attempt" in state ? withActivity(job, state, (node) => activityOf(node, id, state.attempt.number)) : job;
@@ -287,12 +298,16 @@ function rangeOf(view: StateView, { arrayId, sweepId, fold }: ListJobsRequest__O
     const { id, next } = findSweep(view, sweepId);
     return { placesBelow: countDown(next - 1, 0), at: (index) => view.trialsOf(id).get(index) };
   }
-  // All jobs except the members of arrays.
   const at: ListRange["at"] = (id) => {
     const job = view.jobs.get(jobId(id)) ?? view.array(jobId(id));
-    return job?.spec.member === undefined ? job : undefined;
+    return job !== undefined && isListedAlone(job) ? job : undefined;
   };
   return { placesBelow: (limit) => view.jobNumbers(limit), at };
+}
+
+/** An array stands for its tasks, and a job for its sidecars. */
+export function isListedAlone(one: JobSummary | JobArray): boolean {
+  return one.spec.member === undefined && !isSidecar(one);
 }
 
 /** The numbers of the tasks that have a record of their own, the highest first. */

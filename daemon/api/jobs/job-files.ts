@@ -199,7 +199,10 @@ function attemptOf(
   }
   if (found?.number === undefined) {
     const which = wanted === 0 ? "has no attempt yet" : `has no attempt ${wanted} on record`;
-    throw new CallError(status.FAILED_PRECONDITION, `job ${jobId} ${which}; its state is ${job.state}`);
+    throw new CallError(
+      status.FAILED_PRECONDITION,
+      `job ${job.component?.label ?? jobId} ${which}; its state is ${job.state}`,
+    );
   }
   return { number: found.number, nodes: found.parts?.flatMap(({ node }) => node ?? []) ?? [] };
 }

@@ -38,7 +38,7 @@ import { explainWait, NODES_LISTED_MAX } from "../../../scheduler/explain/wait.t
 import type { WaitReason } from "../../../scheduler/explain/wait-reason.ts";
 import { toShownSpec } from "../../../model/secrets/hidden-variables.ts";
 import { namesOfSecrets } from "../../../model/secrets/secret.ts";
-import { movesUpFrom, OVERDUE_EXIT_CODE, runsUntil } from "../../../model/job/time-limits.ts";
+import { movesUpFrom, OVERDUE_EXIT_CODE } from "../../../model/job/time-limits.ts";
 import type { Store } from "../../state-store/store.ts";
 import type { ArrayMember } from "../../../proto/gen/gpumesh/v1/ArrayMember.ts";
 import type { Attempt } from "../../../proto/gen/gpumesh/v1/Attempt.ts";
@@ -54,6 +54,7 @@ import { describeLostFiles } from "../../../model/job/results.ts";
 import { totalPausedMs } from "../../../model/job/time-limits.ts";
 import { describeMissingMetric, presentTrial } from "./present-trials.ts";
 import { presentWarnings } from "./present-warnings.ts";
+import { findTimeLimit } from "../../../scheduler/explain/components.ts";
 
 type StateView = ReturnType<Store["view"]>;
 
@@ -140,12 +141,19 @@ function presentServer({ spec, state }: JobRecord): Pick<Job, "server"> {
 }
 
 /** Empty for a job that is no running server. */
-function describeReadiness({ spec: { ready }, state }: JobRecord): string {
-  if (ready === undefined || state.kind !== "running") return "";
+function describeReadiness(record: JobRecord): string {
+  const { spec, state } = record;
+  if (spec.ready === undefined || state.kind !== "running") return "";
+  return state.readyAt === undefined
+    ? `not ready: ${describeUnready(record)}`
+    : `ready at ${serverAddress(state.attempt)}`;
+}
+
+/** The check that a running server has yet to pass. */
+export function describeUnready({ spec: { ready }, state }: JobRecord): string {
+  if (typeof ready !== "string" || state.kind !== "running") return "its ready command has not succeeded yet";
   const address = serverAddress(state.attempt);
-  if (state.readyAt !== undefined) return `ready at ${address}`;
-  if (typeof ready !== "string") return "not ready: its ready command has not succeeded yet";
-  return `not ready: ${ready === "port" ? `${address} is not open` : `GET http://${address}${ready} has not succeeded`} yet`;
+  return `${ready === "port" ? `${address} is not open` : `GET http://${address}${ready} has not succeeded`} yet`;
 }
 
 function presentPause(view: StateView, record: JobRecord): Pick<Job, "pause"> {
@@ -244,7 +252,7 @@ function reasonOf(view: StateView, record: JobRecord, checkpoint: CheckpointStat
     case "cancelled":
       return state.reason + (record.idle?.attempt === record.attempts ? cure : "");
     case "running": {
-      const [until, up] = [runsUntil(record), movesUpFrom(record)];
+      const [until, up] = [findTimeLimit(view, record), movesUpFrom(record)];
       return [
         gpuFailure(view, state.attempt) ?? "",
         describeReadiness(record),

@@ -36,6 +36,7 @@ type LogCall = ServerWritableStream<ReadLogRequest__Output, LogChunk>;
 export async function readLog(source: LogSource, reader: JobReader, call: LogCall): Promise<void> {
   const [{ request }, { job }] = [call, reader];
   refuseRemoved(job);
+  const name = job.component?.label ?? request.jobId;
   const attempt =
     request.attempt === 0
       ? job.attempts?.at(-1)
@@ -43,10 +44,7 @@ export async function readLog(source: LogSource, reader: JobReader, call: LogCal
   if (attempt === undefined) {
     const which =
       request.attempt === 0 ? "has no attempt yet" : `has no attempt ${request.attempt} on record`;
-    throw new CallError(
-      status.FAILED_PRECONDITION,
-      `job ${request.jobId} ${which}; its state is ${job.state}`,
-    );
+    throw new CallError(status.FAILED_PRECONDITION, `job ${name} ${which}; its state is ${job.state}`);
   }
   const part =
     attempt.parts?.find((candidate) => candidate.commands?.includes(request.command)) ??
@@ -56,7 +54,7 @@ export async function readLog(source: LogSource, reader: JobReader, call: LogCal
     const known = commands.length === 0 ? "it started none" : `it has ${commands.slice(0, 20).join(", ")}`;
     throw new CallError(
       status.NOT_FOUND,
-      `attempt ${attempt.number} of job ${request.jobId} has no command ${request.command}; ${known}`,
+      `attempt ${attempt.number} of job ${name} has no command ${request.command}; ${known}`,
     );
   }
   const held: ReadHeldLogRequest = {
@@ -94,8 +92,8 @@ export async function readLog(source: LogSource, reader: JobReader, call: LogCal
 }
 
 /** Throws a CallError if the files of the job were removed. */
-export function refuseRemoved({ id, state, removedAtMs = 0, removedBy }: Job): void {
+export function refuseRemoved({ id, component, state, removedAtMs = 0, removedBy }: Job): void {
   if (removedAtMs === 0) return;
-  const what = `the output and files of job ${Number(id)} were removed at ${formatInstant(Number(removedAtMs))} by ${removedBy}`;
+  const what = `the output and files of job ${component?.label ?? Number(id)} were removed at ${formatInstant(Number(removedAtMs))} by ${removedBy}`;
   throw new CallError(status.FAILED_PRECONDITION, `${what}; its final state (${state}) is still on record`);
 }

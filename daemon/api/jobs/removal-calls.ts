@@ -23,6 +23,8 @@ import { callPeer } from "../../mesh/call-peer.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import { checkRequestId, freshStore, resultOf, storeOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
+import { isSidecar } from "../../../model/job/components.ts";
+import { listRecords } from "../../../state/components.ts";
 
 /** Shorter than the caller waits. A node that needs longer goes on by itself. */
 const NODE_MS_MAX = 3_500;
@@ -59,7 +61,8 @@ export async function removeJobs(
       `too many jobs (${jobIds.length}): remove at most ${REMOVED_AT_ONCE_MAX} at once`,
     );
   const { jobs: known } = store.view();
-  const found = jobIds.flatMap((id) => known.get(jobId(id)) ?? []);
+  const named = jobIds.flatMap((id) => known.get(jobId(id)) ?? []);
+  const found = named.flatMap((job) => listRecords(store.view(), job));
   const nodes = nodesOf(store.view(), found);
   const parts = found.flatMap(({ steps = [] }) =>
     steps.flatMap((step) => locatedCheckpoint(store.view(), step).parts),
@@ -71,7 +74,8 @@ export async function removeJobs(
     const jobs = jobIds.map(jobId);
     await resultOf(store.propose({ kind: "removeJobs", at: context.now(), requestId, jobs, by: by.name }));
   }
-  const request = { jobIds, onlyCount, term: store.leadership().term };
+  const sidecars = found.filter(isSidecar).map(({ id }) => id);
+  const request = { jobIds: [...jobIds, ...sidecars], onlyCount, term: store.leadership().term };
   const held = await Promise.all(
     nodes.map((node) => heldOn(context.peers, node, { ...request, trees: treesOn(node) })),
   );

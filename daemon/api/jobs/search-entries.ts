@@ -6,6 +6,8 @@ import { hasTrialsLeft, type Sweep } from "../../../model/job/sweep.ts";
 import { endOf } from "../../../state/dependencies.ts";
 import type { Store } from "../../state-store/store.ts";
 import { stateOfArray, stateOfGroup } from "../../../state/array-outcome.ts";
+import { isSidecar } from "../../../model/job/components.ts";
+import { listRecords } from "../../../state/components.ts";
 
 type StateView = ReturnType<Store["view"]>;
 
@@ -28,12 +30,12 @@ interface Run {
   readonly until: number;
 }
 
-/** All jobs that have a record, and all arrays and sweeps. Each of these comes after its tasks or trials. */
+/** All jobs that have a record, without sidecars, and all arrays and sweeps. Each of these comes after its tasks or trials. */
 export function* allEntries(view: StateView, now: number): Generator<Entry> {
   const runs = new Map<JobId, Run>();
   for (const id of view.jobNumbers()) {
     const record = view.jobs.get(id) ?? view.array(id);
-    if (record === undefined) continue;
+    if (record === undefined || isSidecar(record)) continue;
     const { spec } = record;
     if ("together" in record) {
       yield {
@@ -46,7 +48,7 @@ export function* allEntries(view: StateView, now: number): Generator<Entry> {
       };
       continue;
     }
-    const entry = jobEntry(record, now);
+    const entry = spec.component === undefined ? jobEntry(record, now) : wholeEntry(view, record, now);
     const group = groupOf(spec);
     if (group !== undefined && entry.run !== undefined) runs.set(group, cover(entry.run, runs.get(group)));
     yield entry;
@@ -80,6 +82,15 @@ function jobEntry(record: JobSummary, now: number): Entry {
   const until = "startedAt" in state ? now : history.at(-1)?.endedAt;
   const run = from && until ? { from, until } : undefined;
   return { kind: "job", record, name: spec.name, state: state.kind, spec, run };
+}
+
+/** A job with components runs from the start of the first. */
+function wholeEntry(view: StateView, main: JobSummary, now: number): Entry {
+  const runs = listRecords(view, main).flatMap((record) => jobEntry(record, now).run ?? []);
+  return {
+    ...jobEntry(main, now),
+    run: runs.reduce<Run | undefined>((all, run) => cover(run, all), undefined),
+  };
 }
 
 function cover(a: Run, b = a): Run {

@@ -15,12 +15,13 @@ import { seenBy, type Principal } from "../../../model/users/principal.ts";
 import type { Store } from "../../state-store/store.ts";
 import { freshStore, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
-import { countGpus, gpusOf } from "./idle-jobs.ts";
+import { countAllGpus, gpusOf } from "./idle-jobs.ts";
 import { filterMatcher, findArray, lastsUntil, presentAny, TURN_MS_MAX } from "./job-calls.ts";
 import { presentArray } from "./present-array.ts";
 import { presentJobWarnings, presentMember } from "./present-job.ts";
 import { allEntries, elapsedMs, groupOf, taskEntries, type Entry } from "./search-entries.ts";
 import { presentSweep } from "./sweep-calls.ts";
+import { listRecords } from "../../../state/components.ts";
 
 type StateView = ReturnType<Store["view"]>;
 
@@ -151,20 +152,29 @@ function summarize(context: ApiContext, view: StateView, entry: Entry): JobSumma
     user: record.submittedBy,
     state,
     reason: reason.slice(0, REASON_CHARACTERS_MAX),
-    size: spec === undefined ? "" : describeSize(spec),
+    size: describeSizes(view, entry),
     submittedAtMs: record.submittedAt,
     elapsedMs: elapsedMs(entry),
     command: spec === undefined ? "" : summarizeCommand(spec.toolkit),
     ...defined({
       gpus:
         kind === "job"
-          ? countGpus(view, record)
-          : active.reduce((sum, job) => sum + gpusOf(job), 0) || undefined,
+          ? countAllGpus(view, record)
+          : active.flatMap((job) => listRecords(view, job)).reduce((sum, job) => sum + gpusOf(job), 0) ||
+            undefined,
       warning: warning?.slice(0, REASON_CHARACTERS_MAX),
       unsavedWork: describeUnsavedWork(active, context.now()),
     }),
     ...details,
   };
+}
+
+/** Such as `2 GPUs`, or `train: 16 GPUs, gen: 8 GPUs`. */
+function describeSizes(view: StateView, { kind, record, spec }: Entry): string {
+  if (spec?.component === undefined) return spec === undefined ? "" : describeSize(spec);
+  const main = kind === "job" ? record : view.trialsOf(record.id).get(0);
+  const records = main === undefined ? [] : listRecords(view, main);
+  return records.map((one) => `${one.spec.component?.name}: ${describeSize(one.spec)}`).join(", ");
 }
 
 function detailsOf(context: ApiContext, view: StateView, { kind, record, state }: Entry): JobSummary {

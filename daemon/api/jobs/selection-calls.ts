@@ -20,7 +20,9 @@ import type { StateView } from "../../../state/state-view.ts";
 import { isOver } from "../../../state/sweep-outcome.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { freshStore, type ApiContext, type Cancellable } from "../api-context.ts";
-import { findArray, stateOf, TURN_MS_MAX } from "./job-calls.ts";
+import { findArray, stateOf, TURN_MS_MAX, isListedAlone } from "./job-calls.ts";
+import { isSidecar } from "../../../model/job/components.ts";
+import { listRecords } from "../../../state/components.ts";
 
 const WORDS_MAX = 10_000;
 
@@ -76,7 +78,7 @@ function readJobs(view: StateView, caller: Principal, call?: Cancellable): JobSo
     jobs: ({ upTo = Infinity }) =>
       inTurns(view.jobNumbers(upTo + 1), (id) => {
         const one = view.jobs.get(id) ?? view.array(id);
-        return one?.spec.member === undefined ? listJob(one) : undefined;
+        return one !== undefined && isListedAlone(one) ? listJob(one) : undefined;
       }),
     tasks(array) {
       const { id, indexes } = findArray(view, array);
@@ -92,6 +94,14 @@ function readJobs(view: StateView, caller: Principal, call?: Cancellable): JobSo
             : undefined;
         },
       ),
-    job: (id) => inTurns([view.job(jobId(id))], listJob),
+    job: (id) =>
+      inTurns([view.job(jobId(id)) ?? view.array(jobId(id))], (job) => {
+        const listed = listJob(job);
+        if (listed === undefined || job === undefined || "together" in job || isSidecar(job)) return listed;
+        const components = listRecords(view, job).flatMap(({ id, spec: { component } }) =>
+          component === undefined ? [] : { id, name: component.name },
+        );
+        return { ...listed, components };
+      }),
   };
 }

@@ -67,8 +67,10 @@ export function memberNamed(directory: Directory, name: string): string {
  * code, as a notebook does. Throws a CallError.
  */
 export function authorizeTunnel(job: Job, asked: TunnelOpen__Output, user: Principal): TunnelOpen__Output {
-  const open = asked.port === 0 ? { ...asked, port: job.server?.port ?? 0 } : asked;
-  const { id, specJson = "", submittedBy, isolated = false } = job;
+  const { port: ownPort = 0 } = job.server ?? job.component ?? job.components?.[0] ?? {};
+  const open = asked.port === 0 ? { ...asked, port: ownPort } : asked;
+  const { specJson = "", submittedBy, isolated = false } = job;
+  const id = job.component?.mainId ?? job.id;
   if (!isConfined(user)) return { ...open, ownPortsOnly: isolated };
   const { confined, expose = [] } = JSON.parse(specJson) as Partial<JobSpec>;
   const { command, port = 0 } = open;
@@ -92,8 +94,10 @@ export function authorizeTunnel(job: Job, asked: TunnelOpen__Output, user: Princ
  */
 export function placeOf(
   job: Job,
-  { jobId, attempt, rank, partNode }: Pick<TunnelOpen__Output, "jobId" | "attempt" | "rank" | "partNode">,
+  asked: Pick<TunnelOpen__Output, "jobId" | "attempt" | "rank" | "partNode">,
 ): TunnelTarget {
+  const { attempt, rank, partNode } = asked;
+  const jobId = job.component?.label ?? asked.jobId;
   if (job.array) {
     const example = `${jobId}_${Number.parseInt(job.array.indexes ?? "", 10)}`;
     throw new CallError(

@@ -2,6 +2,8 @@ import type { GpuActivity__Output as GpuActivity } from "../../../proto/gen/gpum
 import type { IdleJob__Output as IdleJob } from "../../../proto/gen/gpumesh/v1/IdleJob.ts";
 import { activeAttempt, type JobRecord } from "../../../model/job/job.ts";
 import type { ApiContext } from "../api-context.ts";
+import { mainId } from "../../../model/job/components.ts";
+import { nameHolder } from "../../../scheduler/explain/components.ts";
 
 const HOLDERS_MAX = 100;
 
@@ -26,9 +28,9 @@ export function presentGpuActivity(
         gpus += 1;
         sinceMs = Math.max(sinceMs, now() - reading.idleMs);
       }
-    const { name, pool, workspace } = job.spec;
+    const { pool, workspace } = job.spec;
     if (gpus > 0 && isSeen(workspace))
-      holders.push({ jobId: job.id, name, user: job.submittedBy, pool, gpus, sinceMs });
+      holders.push({ jobId: mainId(job), name: nameHolder(job), user: job.submittedBy, pool, gpus, sinceMs });
   }
   const idleHolders = holders.toSorted((a, b) => b.gpus - a.gpus || a.jobId - b.jobId).slice(0, HOLDERS_MAX);
   return { computing: computing.size, idle: idle.size, idleHolders };

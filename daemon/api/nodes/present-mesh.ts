@@ -3,7 +3,6 @@ import { describeGpuPart } from "../../../model/job/gpu-part.ts";
 import type { JobId, NodeId } from "../../../model/ids.ts";
 import type { Gpu } from "../../../model/node/inventory.ts";
 import type { Reservation } from "../../../model/node/reservation.ts";
-import { runsUntil } from "../../../model/job/time-limits.ts";
 import type { Store } from "../../state-store/store.ts";
 import type { Clearing } from "../../../proto/gen/gpumesh/v1/Clearing.ts";
 import type { Gpu as PresentedGpu } from "../../../proto/gen/gpumesh/v1/Gpu.ts";
@@ -15,6 +14,8 @@ import { conditionOf, type NodeCondition } from "../../../model/node/node-condit
 import { Visibility } from "../../../state/visibility.ts";
 import { presentSlots, presentSlotsUsed } from "./present-slots.ts";
 import type { ApiContext } from "../api-context.ts";
+import { isSidecar, nameComponent } from "../../../model/job/components.ts";
+import { findTimeLimit, listWholeJobs } from "../../../scheduler/explain/components.ts";
 
 type StateView = ReturnType<Store["view"]>;
 type Allocation = ReturnType<StateView["allocationsOf"]>[number];
@@ -83,7 +84,12 @@ export function presentNode(
       up: network.up,
     })),
     rdmaPorts: [...(facts?.inventory.rdma ?? [])],
-    jobs: allocations.map((allocation) => allocation.job),
+    jobs: [
+      ...listWholeJobs(
+        view,
+        allocations.map(({ job }) => job),
+      ),
+    ],
     drain:
       record.drain === null
         ? null
@@ -154,6 +160,7 @@ function presentShare(
   const state = record?.state;
   return {
     jobId: job,
+    ...(record?.spec.component && { label: nameComponent(record) }),
     ...(visibility.showsWorkspace(record?.spec.workspace)
       ? { name: record?.spec.name ?? "", user: record?.submittedBy ?? "" }
       : { name: "(another workspace)" }),
@@ -164,7 +171,7 @@ function presentShare(
     gpuPart: part === null ? "" : describeGpuPart(part),
     ...presentSlots(slots),
     memoryMib: memoryHeldBy(node, allocation),
-    untilMs: (record === undefined ? null : runsUntil(record)) ?? 0,
+    untilMs: (record === undefined ? null : findTimeLimit(view, record)) ?? 0,
   };
 }
 
@@ -218,7 +225,7 @@ function glanceAt(view: StateView, record: NodeRecord): Glance {
 }
 
 function jobsByState(view: StateView): Record<string, number> {
-  const single = view.jobs.values().filter(({ spec }) => spec.member === undefined);
+  const single = view.jobs.values().filter((job) => job.spec.member === undefined && !isSidecar(job));
   const counts = countBy(single.map(({ state }) => state.kind));
   for (const array of view.arrays())
     for (const [kind, count] of view.memberCounts(array)) counts[kind] = (counts[kind] ?? 0) + count;

@@ -5,6 +5,8 @@ import { seenBy, type Principal } from "../../../model/users/principal.ts";
 import type { StateView } from "../../../state/state-view.ts";
 import type { ApiContext } from "../api-context.ts";
 import { idleJobs } from "../jobs/idle-jobs.ts";
+import { mainId } from "../../../model/job/components.ts";
+import { nameHolder } from "../../../scheduler/explain/components.ts";
 
 const IDLE_JOBS_MAX = 100;
 
@@ -16,8 +18,16 @@ export function presentRisks(
   const isSeen = seenBy(user);
   const idle = idleJobs(view.activeJobs(), context.activityOf)
     .filter(({ job }) => isSeen(job.spec.workspace))
-    .map(({ job: { id, spec, submittedBy }, gpus, since }) => {
-      return { jobId: id, name: spec.name, user: submittedBy, pool: spec.pool, gpus, sinceMs: since };
+    .map(({ job, gpus, since }) => {
+      const { spec, submittedBy } = job;
+      return {
+        jobId: mainId(job),
+        name: nameHolder(job),
+        user: submittedBy,
+        pool: spec.pool,
+        gpus,
+        sinceMs: since,
+      };
     });
   return {
     userIsolation: view.mesh?.userIsolation === true,

@@ -20,6 +20,7 @@ import { CallError } from "../../mesh/call-error.ts";
 import { describeStep, votersAtHand } from "./voter-calls.ts";
 import { catalogue, type Artifact } from "../../../state/artifacts/catalogue.ts";
 import { lastCopies } from "../../../state/artifacts/plan.ts";
+import { listWholeJobs } from "../../../scheduler/explain/components.ts";
 
 /** Begins the removal of a node, or reports how far it has come. */
 export async function removeNode(
@@ -100,7 +101,10 @@ function whatMoves({ view }: VotersAtHand, node: NodeRecord, decide: () => Verdi
 function whatItWaitsFor(at: VotersAtHand, node: NodeRecord, now: number): string {
   const { view, members, leader } = at;
   const { id, number, state } = node;
-  const jobs = view.allocationsOf(id).map(({ job }) => job);
+  const jobs = listWholeJobs(
+    view,
+    view.allocationsOf(id).map(({ job }) => job),
+  );
   if (jobs.length > 0 && node.leaving?.atOnce !== true) {
     const which = jobs.length === 1 ? `job ${jobs[0]}` : `${jobs.length} jobs`;
     const isHeard = state.kind === "ready" && state.silence === null;

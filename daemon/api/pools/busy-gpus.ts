@@ -4,6 +4,7 @@ import type { JobRecord } from "../../../model/job/job.ts";
 import { whyNeverPreempted } from "../../../state/protection.ts";
 import type { Visibility } from "../../../state/visibility.ts";
 import { gpusOf } from "../jobs/idle-jobs.ts";
+import { mainId } from "../../../model/job/components.ts";
 
 export const GROUPS_MAX = 20;
 const JOBS_NAMED_MAX = 3;
@@ -32,13 +33,10 @@ export function presentBusyGpus(
     group.members.push(job);
     groups.set(key, group);
   }
-  const exempt = [...groups.values()].map(({ user, reason, members }) => ({
-    user,
-    reason,
-    gpus: sumGpus(members),
-    jobs: members.length,
-    jobIds: members.slice(0, JOBS_NAMED_MAX).map(({ id }) => id),
-  }));
+  const exempt = [...groups.values()].map(({ user, reason, members }) => {
+    const ids = [...new Set(members.map(mainId))];
+    return { user, reason, gpus: sumGpus(members), jobs: ids.length, jobIds: ids.slice(0, JOBS_NAMED_MAX) };
+  });
   return {
     total: sumGpus(holders),
     resumable: sumGpus(resumable),

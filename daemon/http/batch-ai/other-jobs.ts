@@ -3,6 +3,7 @@ import type { JobSummary } from "../../../model/job/job.ts";
 import type { Resource } from "../../../model/resource.ts";
 import type { Store } from "../../state-store/store.ts";
 import type { AuthorizedRequest } from "./route.ts";
+import { isSidecar } from "../../../model/job/components.ts";
 
 type StateView = ReturnType<Store["view"]>;
 type RouteParams = Pick<AuthorizedRequest, "params">;
@@ -31,7 +32,7 @@ export function* otherJobs(
 }
 
 function isOther({ requestId, removed, spec }: JobSummary, { params }: RouteParams): boolean {
-  if (removed !== undefined || requestId.startsWith(REQUEST_PREFIX)) return false;
+  if (removed !== undefined || isSidecar({ spec }) || requestId.startsWith(REQUEST_PREFIX)) return false;
   return (["workspace", "experiment"] as const).every(
     (what) => spec[what].toLowerCase() === params[what]?.toLowerCase(),
   );

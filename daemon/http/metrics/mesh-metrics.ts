@@ -11,6 +11,7 @@ import { Visibility } from "../../../state/visibility.ts";
 import { devicesOf, type Consensus } from "../../api/nodes/present-mesh.ts";
 import { Sums } from "./sums.ts";
 import type { Metric, Series } from "./text-format.ts";
+import { isSidecar, mainId } from "../../../model/job/components.ts";
 
 type Sources = Pick<ApiContext, "now" | "activityOf" | "version">;
 type JobFilter = (job: Pick<JobSummary, "spec">) => boolean;
@@ -84,6 +85,7 @@ function jobMetrics(view: StateView, isShown: JobFilter): readonly Metric[] {
     );
   const placements = new Sums<"pool">();
   for (const job of view.jobs.values().filter(isShown)) {
+    if (isSidecar(job)) continue;
     // The array knows about its members, also those that have no record yet.
     if (job.spec.member === undefined) add(job, job.state.kind);
     if (job.attempts > 0) placements.add({ pool: job.spec.pool }, job.attempts);
@@ -133,7 +135,7 @@ function holderMetrics(view: StateView, { activityOf }: Sources, isShown: JobFil
     const [gpus, holder] = [gpusOf(job), holderOf(job)];
     if (gpus === 0) continue;
     held.add(holder, gpus);
-    byJob.add({ id: String(job.id), name: job.spec.name, ...holder }, gpus);
+    byJob.add({ id: String(mainId(job)), name: job.spec.name, ...holder }, gpus);
   }
   for (const { job, gpus } of idleJobs(active, activityOf)) if (gpus > 0) idle.add(holderOf(job), gpus);
   return [
@@ -157,7 +159,7 @@ function queueMetrics(view: StateView, now: number, isShown: JobFilter): readonl
   const waits = new Map<string, { sum: number; count: number }>();
   for (const job of view.jobs.values().filter(isShown)) {
     const { number, placedAt } = activeAttempt(job) ?? job.history.at(-1) ?? { number: 0, placedAt: 0 };
-    if (number !== 1 || placedAt < now - RECENT_MS) continue;
+    if (isSidecar(job) || number !== 1 || placedAt < now - RECENT_MS) continue;
     const { sum, count } = waits.get(job.spec.pool) ?? { sum: 0, count: 0 };
     waits.set(job.spec.pool, { sum: sum + Math.max(0, placedAt - job.submittedAt), count: count + 1 });
   }

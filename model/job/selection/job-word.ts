@@ -12,6 +12,8 @@ export type JobWord =
   /** Tasks of an array by their indexes. */
   | { readonly kind: "tasks"; readonly array: number; readonly first: number; readonly last: number }
   | { readonly kind: "name" }
+  /** `job` is a number or a name. */
+  | { readonly kind: "component"; readonly job: string; readonly name: string }
   | { readonly kind: "pattern" }
   | { readonly kind: "fault"; readonly message: string };
 
@@ -20,6 +22,11 @@ const PATTERN_LENGTH_MAX = 128;
 
 export function parseJobWord(text: string): JobWord {
   const refuse = (message: string): JobWord => ({ kind: "fault", message });
+  const [, job, name] = /^([^+]+)\+(\w+)$/.exec(text) ?? [];
+  if (job !== undefined && name !== undefined)
+    return ["number", "name"].includes(parseJobWord(job).kind)
+      ? { kind: "component", job, name }
+      : refuse(`${JSON.stringify(text)} is not a component: give one job before the +, e.g. 12+${name}`);
   if (/[^-\d_]/.test(text)) {
     if (NAME_PATTERN.test(text)) return { kind: "name" };
     if (isNamePattern(text)) return { kind: "pattern" };
@@ -41,9 +48,15 @@ export function parseJobWord(text: string): JobWord {
   return array === undefined ? { kind: "range", first, last } : { kind: "tasks", array, first, last };
 }
 
-/** Whether the word names one job, array or sweep. */
+/** Whether the word names one job, component, array or sweep. */
 export function namesOne({ kind }: JobWord): boolean {
-  return kind === "number" || kind === "task" || kind === "name";
+  return kind === "number" || kind === "task" || kind === "name" || kind === "component";
+}
+
+/** For a command that takes only whole jobs; null if the word names no component. */
+export function whyNotWhole(word: JobWord): string | null {
+  if (word.kind !== "component") return null;
+  return `${word.job}+${word.name} is one component, but this command acts on the whole job: give ${word.job}`;
 }
 
 /** Whether a user and states may narrow the word. A range of tasks names its array, so it is no filter. */

@@ -24,6 +24,8 @@ export interface ListedJob extends Named {
   readonly member?: Readonly<Record<keyof ArrayMember, number>> | undefined;
   /** For a trial. */
   readonly sweep?: number | undefined;
+  /** Only `JobSource.job` has to give them. */
+  readonly components?: readonly { readonly name: string; readonly id: number }[];
 }
 
 export interface ListedSweep extends Named {
@@ -41,7 +43,7 @@ export interface Narrowing {
 /** All that the caller may see, the newest first. */
 export interface JobSource {
   readonly caller: string;
-  /** Jobs and arrays, without the tasks of arrays. */
+  /** Jobs and arrays, without the tasks of arrays and without sidecars. */
   jobs(narrowing: Narrowing): AsyncIterable<ListedJob>;
   tasks(array: number): AsyncIterable<ListedJob>;
   sweeps(): AsyncIterable<ListedSweep>;
@@ -121,6 +123,8 @@ function* selectByWord(source: JobSource, filter: Filter, text: string): Scans<S
       );
     case "name":
       return yield* selectByName(source, filter.purpose, text);
+    case "component":
+      return yield* selectComponent(source, filter, word);
     case "tasks":
     case "range":
     case "pattern": {
@@ -129,6 +133,26 @@ function* selectByWord(source: JobSource, filter: Filter, text: string): Scans<S
       throw new SelectionError("NOT_FOUND", [describeNone(filter, word, text), ...found.notes].join(". "));
     }
   }
+}
+
+function* selectComponent(
+  source: JobSource,
+  filter: Filter,
+  word: Extract<JobWord, { readonly kind: "component" }>,
+): Scans<SelectedJobs> {
+  const whole = yield* selectByWord(source, filter, word.job);
+  const id = whole.jobs[0]?.id ?? 0;
+  const [job] = yield* filterAll(source.job(id), () => true);
+  const components = job?.components ?? [];
+  const found = components.find(({ name }) => name === word.name);
+  if (found === undefined) {
+    const known = components.map(({ name }) => `${word.job}+${name}`).join(", ");
+    const why = known ? `no component ${word.name}; give one of ${known}` : `no components; give ${word.job}`;
+    const isKnown = job !== undefined || whole.jobs[0]?.isSweep === true;
+    throw new SelectionError("NOT_FOUND", isKnown ? `job ${id} has ${why}` : `there is no job ${id}`);
+  }
+  if (filter.purpose.component === "job") return whole;
+  return { ...whole, jobs: [{ id: found.id, label: `${id}+${found.name}`, isSweep: false }] };
 }
 
 type Several = Extract<JobWord, { readonly kind: "tasks" | "range" | "pattern" }>;

@@ -1,4 +1,4 @@
-import { isFilterWord, parseJobWord } from "./job-word.ts";
+import { isFilterWord, parseJobWord, whyNotWhole } from "./job-word.ts";
 
 export const UNENDED = ["queued", "starting", "running", "terminating"] as const;
 export const ENDED = ["succeeded", "failed", "cancelled"] as const;
@@ -11,6 +11,8 @@ export interface Purpose {
   readonly statesOfUser?: readonly string[];
   /** A sweep stands for its trials, also for those that it has yet to submit. */
   readonly takesSweeps?: true;
+  /** What `12+gen` means: that component, or its job. Without this it is refused. */
+  readonly component?: "itself" | "job";
   /** A range takes only the caller's jobs. */
   readonly isOwn?: true;
   /** A range takes a sweep only if it has all its trials too. */
@@ -24,9 +26,9 @@ export interface Purpose {
 
 /** What the caller will do with the jobs. */
 export const PURPOSES = {
-  read: { states: STATES, name: "newest job" },
-  logs: { states: STATES, takesSweeps: true, name: "newest job" },
-  wait: { states: STATES, takesSweeps: true, name: "newest" },
+  read: { states: STATES, component: "itself", name: "newest job" },
+  logs: { states: STATES, component: "itself", takesSweeps: true, name: "newest job" },
+  wait: { states: STATES, component: "job", takesSweeps: true, name: "newest" },
   change: { states: UNENDED, takesSweeps: true, isOwn: true, name: "only unended" },
   requeue: { states: STATES, statesOfUser: UNENDED, isOwn: true, name: "only unended" },
   remove: { states: ENDED, takesSweeps: true, isOwn: true, staysInRange: true, name: "newest job" },
@@ -42,7 +44,7 @@ export interface Selection {
 
 export interface Selected {
   readonly id: number;
-  /** As users write it: `12`, or `12_7`. */
+  /** As users write it: `12`, `12_7` or `12+gen`. */
   readonly label: string;
   readonly isSweep: boolean;
 }
@@ -64,6 +66,8 @@ export function findSelectionFault({
   const fault = parsed.find((word) => word.kind === "fault");
   if (fault !== undefined) return fault.message;
   if (!Object.hasOwn(PURPOSES, purpose)) return `purpose: give one of ${Object.keys(PURPOSES).join(", ")}`;
+  const [partial] = "component" in PURPOSES[purpose] ? [] : parsed.flatMap((word) => whyNotWhole(word) ?? []);
+  if (partial !== undefined) return partial;
   if (!new Set(states).isSubsetOf(new Set(STATES))) return `states: give some of ${STATES.join(", ")}`;
   if (user === "") return "--user is empty: give a name, me or all";
   if (states.length === 0 && user === undefined)

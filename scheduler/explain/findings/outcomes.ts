@@ -8,6 +8,7 @@ import type { Visibility } from "../../../state/visibility.ts";
 import { count } from "../demand.ts";
 import { networkWarning } from "../../../state/network-warning.ts";
 import { blamesImage } from "../../../model/job/blame.ts";
+import { isSidecar, nameComponent } from "../../../model/job/components.ts";
 
 const RECENT_MS = 86_400_000;
 /** Begins each finding about the past. */
@@ -35,7 +36,7 @@ export function outcomeFindings(mesh: Examined, events: readonly MeshEvent[]): r
     visibility.showsWorkspace(spec.workspace),
   );
   const incidents = [
-    ...jobs.flatMap(findRestarts),
+    ...jobs.filter((job) => !isSidecar(job)).flatMap(findRestarts),
     ...events.filter(({ workspace }) => visibility.showsWorkspace(workspace)).flatMap(findPause),
   ];
   return [
@@ -140,9 +141,9 @@ function failingNodeFindings(
       );
       return {
         grade: othersWork ? "warning" : "note",
-        what: `the last ${failedJobs.length} jobs on ${id} failed${othersWork ? ", while jobs succeeded on other nodes" : ""}; job ${last.id}: ${last.state.reason}`,
+        what: `the last ${failedJobs.length} jobs on ${id} failed${othersWork ? ", while jobs succeeded on other nodes" : ""}; job ${nameComponent(last)}: ${last.state.reason}`,
         why: "the node may be faulty, and the scheduler now picks it last",
-        cure: `gpumesh logs ${last.id}; after a repair: gpumesh node clear ${id} --reason TEXT`,
+        cure: `gpumesh logs ${nameComponent(last)}; after a repair: gpumesh node clear ${id} --reason TEXT`,
       };
     });
 }
@@ -153,9 +154,9 @@ function networkFindings(view: StateView, job: JobSummary): readonly Finding[] {
   return [
     {
       grade: "warning",
-      what: `job ${job.id}: ${warning}`,
+      what: `job ${nameComponent(job)}: ${warning}`,
       why: "the job may run slowly or hang",
-      cure: `gpumesh job show ${job.id} --network`,
+      cure: `gpumesh job show ${nameComponent(job)} --network`,
     },
   ];
 }

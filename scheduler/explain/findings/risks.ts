@@ -7,6 +7,9 @@ import { count } from "../demand.ts";
 import { nameLosses } from "../storage.ts";
 import { durationText } from "../turn.ts";
 import type { Examined } from "./outcomes.ts";
+import { isSidecar } from "../../../model/job/components.ts";
+import { listRecords } from "../../../state/components.ts";
+import { activeAttempt } from "../../../model/job/job.ts";
 
 const UNSAVED_MS_MAX = 3_600_000;
 const NAMED_MAX = 3;
@@ -28,6 +31,7 @@ export function riskFindings(
 ): readonly Finding[] {
   const { view, visibility, now } = mesh;
   const unsaved = [...view.activeJobs()].flatMap((job): Unsaved | [] => {
+    if (isSidecar(job)) return [];
     const { state, spec } = job;
     const status = checkpointStatus(view, job, now);
     // The mesh does not see saves on a shared disk.
@@ -35,7 +39,7 @@ export function riskFindings(
     const ms = now - Math.max(state.startedAt, lastDeclaredAt(job) ?? 0);
     return {
       job,
-      nodes: state.attempt.parts.map(({ node }) => node),
+      nodes: listRecords(view, job).flatMap((one) => activeAttempt(one)?.parts.map(({ node }) => node) ?? []),
       ms,
       whyNone: state.savedAt ? undefined : status?.whyNone,
     };

@@ -9,6 +9,7 @@ import { backfillsFor } from "../../../state/protection.ts";
 import { letsSmallerGo, needIn } from "../../../state/queue-order.ts";
 import type { StateView } from "../../../state/state-view.ts";
 import type { Load } from "./forecast-sample.ts";
+import { listComponents } from "../../../model/job/components.ts";
 
 /** A job whose run time is not certain. Times are in ms from now. */
 export interface Expected extends Omit<Load, "runMs"> {
@@ -60,6 +61,13 @@ export function forecastInputOf(view: StateView, job: JobRecord, now: number): F
   const running = Iterator.from(view.activeJobs()).filter(isInTheWay).take(JOBS_MAX).toArray();
   const waiting = Iterator.from(view.queuedJobs()).filter(mayGoFirst).take(JOBS_MAX).toArray();
   if (running.length + waiting.length >= JOBS_MAX || ![...running, ...waiting].every(hasLimit)) return null;
+  // The sketch of the queue knows one size for each job.
+  if (
+    Iterator.from(view.queuedJobs()).some(
+      ({ spec }) => spec.sidecars !== undefined && listComponents(spec).some((one) => one.pool === pool),
+    )
+  )
+    return null;
 
   const { all, gpusOf } = sizesIn(view, pool);
   const expected = (one: JobSummary): Expected => {

@@ -35,6 +35,7 @@ const HOUR_MS = 3_600_000;
  * @returns null where too little is known: see `forecastInputOf` and `findPreemptionWindow`
  */
 export function startTimesOf(view: StateView, job: JobRecord, now: number): StartTimes | null {
+  if (job.spec.component !== undefined) return null;
   const preemption = findPreemptionWindow(view, job, now);
   if (preemption.kind === "unknown") return null;
   const byEnds = simulateQueue(view, job, now);

@@ -8,6 +8,7 @@ import { nativeName } from "../job-name.ts";
 import { tres } from "./format.ts";
 import { classify } from "./job-state.ts";
 import { compressHostlist, formatRanges } from "./ranges.ts";
+import { listComponents } from "../../../model/job/components.ts";
 
 /** A job in Slurm's terms, or several tasks of an array that never had nodes. Times are Unix ms, and 0 if unknown. */
 export type JobRow = Readonly<ReturnType<typeof jobRow>>;
@@ -26,6 +27,7 @@ export function jobRow(job: Job, now: number) {
     ...identify(job, job.member ? [job.member.index] : []),
     ...times(job, spec, state === "PENDING" ? 0 : job.startedAtMs, now),
     ...resources(spec, state === "PENDING" ? undefined : job.attempts.at(-1)),
+    ...(job.components.length > 0 && sumComponents(job, spec)),
     state,
     reason,
     name: typedName && nativeName(typedName) === job.name ? typedName : job.name,
@@ -114,6 +116,22 @@ function resources({ shape, nodeCount }: JobSpec, attempt: Job["attempts"][numbe
       nodeCount,
       parts.flatMap((part) => part.gpus).length || gpus * nodeCount,
     ),
+  };
+}
+
+/** A job with components is one row, with the nodes and the sums of all. */
+function sumComponents({ components, nodeCount, gpus }: Job, spec: JobSpec) {
+  const sum = (amount: (one: ReturnType<typeof listComponents<JobSpec>>[number]) => number): number =>
+    listComponents(spec).reduce((all, one) => all + one.nodeCount * amount(one), 0);
+  const cpus = sum(({ shape }) => (shape.kind === "share" ? Math.ceil(shape.slots) : 1));
+  const memoryMiB = sum(({ shape }) => shape.memoryMiB ?? 0);
+  const asked = sum(({ shape }) => (shape.kind === "share" ? shape.gpus : shape.gpusAtLeast));
+  const nodes = [...new Set(components.flatMap((one) => one.nodes))];
+  return {
+    nodes,
+    nodeList: compressHostlist(nodes),
+    cpus,
+    tres: tres(cpus, memoryMiB, nodeCount, Math.ceil(gpus ?? asked)),
   };
 }
 

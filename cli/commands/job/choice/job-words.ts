@@ -1,4 +1,4 @@
-import { namesOne, parseJobWord } from "../../../../model/job/selection/job-word.ts";
+import { namesOne, parseJobWord, whyNotWhole } from "../../../../model/job/selection/job-word.ts";
 import {
   findSelectionFault,
   type Selected,
@@ -36,6 +36,13 @@ export function checkOneJob(text = ""): void {
 
 /** The number of the job that a word names: `12`, `12_7`, or the name of the caller's newest job of that name. */
 export async function jobNamed(mesh: Mesh, text = ""): Promise<number> {
+  const refusal = whyNotWhole(parseJobWord(text));
+  if (refusal !== null) throw new CliError(refusal, EXIT.usage);
+  return jobOrComponentNamed(mesh, text);
+}
+
+/** The same, and `12+gen` gives the number of that component. */
+export async function jobOrComponentNamed(mesh: Mesh, text = ""): Promise<number> {
   checkOneJob(text);
   const word = parseJobWord(text);
   return word.kind === "number" ? word.id : (await selectOne(mesh, text, "read")).id;

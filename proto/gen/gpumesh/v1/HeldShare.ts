@@ -39,8 +39,13 @@ export interface HeldShare {
    * The user who submitted the job; absent if its workspace is hidden from the caller.
    */
   'user'?: (string);
+  /**
+   * Set for a component of a job, e.g. `12+gen`. `job_id` is then the `id` of that JobComponent.
+   */
+  'label'?: (string);
   '_exactSlots'?: "exactSlots";
   '_user'?: "user";
+  '_label'?: "label";
 }
 
 /**
@@ -80,6 +85,11 @@ export interface HeldShare__Output {
    * The user who submitted the job; absent if its workspace is hidden from the caller.
    */
   'user'?: (string);
+  /**
+   * Set for a component of a job, e.g. `12+gen`. `job_id` is then the `id` of that JobComponent.
+   */
+  'label'?: (string);
   '_exactSlots'?: "exactSlots";
   '_user'?: "user";
+  '_label'?: "label";
 }

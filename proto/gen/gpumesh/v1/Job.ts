@@ -11,6 +11,7 @@ import type { JobPause as _gpumesh_v1_JobPause, JobPause__Output as _gpumesh_v1_
 import type { Goodput as _gpumesh_v1_Goodput, Goodput__Output as _gpumesh_v1_Goodput__Output } from '../../gpumesh/v1/Goodput.ts';
 import type { ExportStatus as _gpumesh_v1_ExportStatus, ExportStatus__Output as _gpumesh_v1_ExportStatus__Output } from '../../gpumesh/v1/ExportStatus.ts';
 import type { JobServer as _gpumesh_v1_JobServer, JobServer__Output as _gpumesh_v1_JobServer__Output } from '../../gpumesh/v1/JobServer.ts';
+import type { JobComponent as _gpumesh_v1_JobComponent, JobComponent__Output as _gpumesh_v1_JobComponent__Output } from '../../gpumesh/v1/JobComponent.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Job {
@@ -164,6 +165,15 @@ export interface Job {
    * Set while a job with a readiness check runs.
    */
   'server'?: (_gpumesh_v1_JobServer | null);
+  /**
+   * The components of a job that has some, the main one first. Its nodes, GPUs, start and cost are then those of the whole. Its
+   * attempts, invocation, logs and files are those of the main component.
+   */
+  'components'?: (_gpumesh_v1_JobComponent)[];
+  /**
+   * Set if this is not a job of its own, but another component than the main one. Lists leave these out.
+   */
+  'component'?: (_gpumesh_v1_JobComponent | null);
   '_isolated'?: "isolated";
   '_lostFiles'?: "lostFiles";
   '_heldBy'?: "heldBy";
@@ -177,6 +187,7 @@ export interface Job {
   '_export'?: "export";
   '_warning'?: "warning";
   '_server'?: "server";
+  '_component'?: "component";
 }
 
 export interface Job__Output {
@@ -330,6 +341,15 @@ export interface Job__Output {
    * Set while a job with a readiness check runs.
    */
   'server'?: (_gpumesh_v1_JobServer__Output | null);
+  /**
+   * The components of a job that has some, the main one first. Its nodes, GPUs, start and cost are then those of the whole. Its
+   * attempts, invocation, logs and files are those of the main component.
+   */
+  'components': (_gpumesh_v1_JobComponent__Output)[];
+  /**
+   * Set if this is not a job of its own, but another component than the main one. Lists leave these out.
+   */
+  'component'?: (_gpumesh_v1_JobComponent__Output | null);
   '_isolated'?: "isolated";
   '_lostFiles'?: "lostFiles";
   '_heldBy'?: "heldBy";
@@ -343,4 +363,5 @@ export interface Job__Output {
   '_export'?: "export";
   '_warning'?: "warning";
   '_server'?: "server";
+  '_component'?: "component";
 }

@@ -5,7 +5,7 @@ export interface SelectJobsRequest {
   /**
    * Each is a number such as `12` or `12_7`, a range such as `20-25` or `12_0-9`, the name of a job or sweep of the caller, or
    * a pattern such as `exp-*`. The call fails if one of them means no job; a plain number is not checked. Without words,
-   * the filters alone select.
+   * the filters alone select. `12+gen` gives the number of a component, but that of its job for `wait`.
    */
   'words'?: (string)[];
   /**
@@ -28,7 +28,7 @@ export interface SelectJobsRequest__Output {
   /**
    * Each is a number such as `12` or `12_7`, a range such as `20-25` or `12_0-9`, the name of a job or sweep of the caller, or
    * a pattern such as `exp-*`. The call fails if one of them means no job; a plain number is not checked. Without words,
-   * the filters alone select.
+   * the filters alone select. `12+gen` gives the number of a component, but that of its job for `wait`.
    */
   'words': (string)[];
   /**

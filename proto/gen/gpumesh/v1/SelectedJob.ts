@@ -8,7 +8,7 @@ export interface SelectedJob {
    */
   'id'?: (number | string | Long);
   /**
-   * As users write it: `12`, or `12_7`.
+   * As users write it: `12`, `12_7` or `12+gen`.
    */
   'label'?: (string);
   'isSweep'?: (boolean);
@@ -20,7 +20,7 @@ export interface SelectedJob__Output {
    */
   'id': (number);
   /**
-   * As users write it: `12`, or `12_7`.
+   * As users write it: `12`, `12_7` or `12+gen`.
    */
   'label': (string);
   'isSweep': (boolean);
