@@ -21,11 +21,16 @@ export function sizeOf(job: JobFile): {
   return { wholeNodes: false, gpus, slots };
 }
 
+/** An unchecked job's top level, and its components as they are written. */
+export function listPrograms(job: Entries): readonly Entries[] {
+  const { components } = job;
+  return [job, ...Object.values(isObject(components) ? components : {}).filter(isObject)];
+}
+
 /** The properties that give the container of an unchecked job this folder of its node. */
 export function mountOf(job: Entries, path: string): Entries {
   const inputs = [job["inputDirectories"] ?? []].flat();
-  const programs = [job, ...Object.values(isObject(job["components"]) ? job["components"] : {})];
-  const hasImage = programs.some((one) => isObject(one) && "image" in canonical(one).job);
+  const hasImage = listPrograms(job).some((one) => "image" in canonical(one).job);
   const lacksIt = hasImage && !inputs.some((one) => isObject(one) && one["path"] === path);
   return lacksIt ? { inputDirectories: [...inputs, { id: "WORKDIR", path }] } : {};
 }

@@ -50,11 +50,25 @@ function change(
   const changes = patches.map((patch) => canonicalPatch(defined(patch)));
   const asked: Entries = Object.fromEntries(changes.flatMap(({ job }) => Object.entries(job)));
   const cleared = withoutOldImage(withoutRivals(resize(base.job, asked), asked), asked);
-  const job = changes.reduce((changed, patch) => mergeSetting(changed, patch.job), cleared);
+  const job = changes.reduce((changed, patch) => merge(changed, patch.job), cleared);
   const added = changes.flatMap(({ long }) => long).filter((name) => !(name in base.job));
   // The last release's leader knows a priority's name only as schedulingPriority.
   const long: ShortName[] = [...base.long, ...added, "priority"];
   return withLongNames(withVariableList(job), long);
+}
+
+/** A component changes by the same rules as a job. */
+function merge(job: Entries, patch: Entries): Entries {
+  const [old, asked] = [job["components"], patch["components"]];
+  if (!isObject(old) || !isObject(asked)) return mergeSetting(job, patch);
+  const components = Object.entries({ ...old, ...asked }).flatMap(([name, one]) => {
+    const before = old[name];
+    const isChanged = Object.hasOwn(asked, name) && isObject(before) && isObject(one);
+    return one === null && asked[name] === null
+      ? []
+      : [[name, isChanged ? overlay(before, one) : one] as const];
+  });
+  return { ...mergeSetting(job, omit(patch, ["components"])), components: Object.fromEntries(components) };
 }
 
 function withoutRivals(job: Entries, asked: Entries): Entries {

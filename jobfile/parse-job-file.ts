@@ -6,7 +6,7 @@ import { applyDefaults, describeDroppedDefaults } from "./apply-defaults.ts";
 import { asMeant } from "./text/as-meant.ts";
 import { documentsOfAlternatives, spelledOut } from "./alternatives.ts";
 import { batchAiDocument } from "./batch-ai/batch-ai-document.ts";
-import { inComponent } from "../model/job/component-path.ts";
+import { componentPath } from "../model/job/component-path.ts";
 import {
   documentsOfComponents,
   placeFault,
@@ -14,7 +14,7 @@ import {
   withoutRepeats,
 } from "./components/component-documents.ts";
 import { listComponentFiles } from "./components/component-files.ts";
-import { faultsOfWhole } from "./components/component-rules.ts";
+import { faultsOfWhole, nameWarnings, warnOfUnusedDefaults } from "./components/component-rules.ts";
 import { faultOfKind } from "./text/file-kind.ts";
 import { batchAiJobFile, nativeJobFile, type CheckedProperties } from "./schema/job-file-schema.ts";
 import { faultsOfRules } from "./job-rules.ts";
@@ -38,7 +38,7 @@ export type ParsedJob =
   | {
       readonly kind: "job";
       readonly job: JobFile;
-      /** The values of secrets that the file itself contains, see `secretValuesOf`. Those of a component are `inComponent`. */
+      /** The values of secrets that the file itself contains, see `secretValuesOf`. A component's have their `componentPath`. */
       readonly secretValues: ReadonlyMap<string, string>;
       /** Known properties that this version cannot honour: the file is valid, but cannot be submitted. */
       readonly notSupportedYet: readonly NotSupported[];
@@ -145,10 +145,11 @@ function* checkComponents(written: Entries, defaults: DefaultsLookup): Pausable<
   const all = [...jobs];
   const own = all.map(([name, { job }]) => [name, splitProperties({ ...job }).own] as const);
   const values = all.flatMap(([name, { secretValues }]) =>
-    [...secretValues].map(([secret, value]) => [inComponent(name, secret), value] as const),
+    [...secretValues].map(([secret, value]) => [componentPath(name, secret), value] as const),
   );
   const warnings = all.map(([name, { warning }]) => [name, warning === undefined ? [] : [warning]] as const);
-  const warning = nameWarnings(warnings).join("; ");
+  const ofDefaults = warnOfUnusedDefaults(splitProperties(written).own, components);
+  const warning = [...ofDefaults, ...nameWarnings(warnings)].join("; ");
   return {
     kind: "job",
     job: { ...splitProperties({ ...main.job }).whole, components: Object.fromEntries(own) },
@@ -156,16 +157,6 @@ function* checkComponents(written: Entries, defaults: DefaultsLookup): Pausable<
     notSupportedYet: main.notSupportedYet,
     ...(warning && { warning }),
   };
-}
-
-/** A warning names its component, unless all have it. */
-function nameWarnings(all: readonly (readonly [string | undefined, readonly string[]])[]): readonly string[] {
-  const named = all.flatMap(([name, warnings]) =>
-    warnings.map((warning) =>
-      all.every(([, others]) => others.includes(warning)) ? warning : `component ${name}: ${warning}`,
-    ),
-  );
-  return [...new Set(named)];
 }
 
 function checkBatchAi(document: Entries, defaults: DefaultsLookup): ParsedJob {

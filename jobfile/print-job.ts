@@ -12,10 +12,13 @@ import { writeVolume } from "./to-pool-file.ts";
 
 /** A job file in YAML that submits the same job. It names secrets without their values, and a comment names the uploads and stdin. */
 export function printJob(stored: JobSpec, surroundings: Surroundings = {}): string {
-  const spec = specBy(stored, 0);
+  return formatJobFile(specBy(stored, 0), surroundings, writeMore);
+}
+
+function writeMore(spec: JobSpec): Entries {
   const { volumes, resumes, resumeBucket, export: exported } = spec;
   const resumed = given(resumes, ({ job, attempt }) => (attempt === undefined ? job : `${job}@${attempt}`));
-  const more = defined({
+  return defined({
     ...writeAlternatives(spec),
     moveUpAfter: given(spec.moveUpAfterSeconds, isoDuration),
     secrets: spec.secrets?.filter(({ name }) => name !== INPUT_SECRET).map(writeSecret),
@@ -24,7 +27,6 @@ export function printJob(stored: JobSpec, surroundings: Surroundings = {}): stri
     resumeFrom: resumeBucket === undefined ? resumed : writeVolume(resumeBucket),
     ...writeLogin(spec),
   });
-  return formatJobFile(spec, surroundings, more);
 }
 
 function writeSecret(secret: Secret): Entries {

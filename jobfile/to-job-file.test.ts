@@ -1,6 +1,7 @@
 import * as fc from "fast-check";
-import { expect, it } from "vitest";
+import { assert, expect, it } from "vitest";
 import { PROPERTY_ROWS } from "../model/job/job-properties.ts";
+import { componentProperties } from "../model/job/job-spec.ts";
 import { formatJobFile } from "../model/job/to-job-file.ts";
 import { parseJobFile, parseJobFileInSteps } from "./parse-job-file.ts";
 import { nativeJobFile } from "./schema/job-file-schema.ts";
@@ -103,6 +104,10 @@ const VALUES = {
   spot: oneOf("only", "prefer", "never"),
   spread: flag,
   alternatives: oneOf([{ pool: "other" }]),
+  components: oneOf(
+    { gen: { ready: "port", gpus: 1, image: "serve:1", secrets: ["OWN"] }, train: {} },
+    { true: { pool: "other", env: { A: "b" } }, b: { command: "torchrun t.py", nodes: 2 } },
+  ),
   moveUpAfter: duration,
   hold: flag,
   singleton: flag,
@@ -210,7 +215,10 @@ it("any job, printed and parsed again, is the same job but for what the print sa
         const rest = JSON.parse(JSON.stringify(whole));
         for (const [name, { shown }] of PROPERTY_ROWS)
           if (typeof shown === "object" && named.includes(shown.leftOut)) rest[name] = undefined;
-        if (named.includes("credentials")) rest.container.login = undefined;
+        for (const one of [rest, ...(rest.sidecars ?? [])]) {
+          if (named.includes("secrets")) one.secrets = undefined;
+          if (named.includes("credentials") && one.container) one.container.login = undefined;
+        }
         return rest as object;
       };
       expect(withoutNamed(parse(printed))).toEqual(withoutNamed(spec));
@@ -234,6 +242,7 @@ it.each([
   "command: ls\nalternatives: [{gpus: 1, command: torchrun t.py}, {pool: b, memory: 1GB}]",
   "command: ls\ntotalGpus: 8\nsecrets: [A, {name: B, secret: b}]\nvolumes: {a: s3://b/c, d: fileserver://e/f}",
   "command: ls\ncheckpoint: out\nresumeFrom: 3@2\nexport: {url: s3://b/c, user: u, secret: s, every: 2h}",
+  "checkpoint: out\nsecrets: [A]\ncomponents: {gen: {command: a, ready: port, image: i, env: {B: b}}, t: {command: b, nodes: 2}}",
 ])("job show prints all of %j", (file) => {
   expect(parse(printJob(parse(file)))).toEqual(parse(file));
 });
@@ -268,6 +277,26 @@ it("prints an array's indexes, and the defaults of its pool that a job has decli
   const printed = formatJobFile(spec, { poolDefaults, array: "0-3%2" });
   expect(parse(printed, poolDefaults)).toEqual(spec);
   expect(parseJobFile(printed)).toMatchObject({ job: { array: "0-3%2" } });
+});
+
+it("prints each component with the defaults of its own pool that it has declined", () => {
+  const defaults: Record<string, Record<string, unknown>> = {
+    default: { time: "1h" },
+    cpu: { onHang: "fail" },
+  };
+  const read = (text: string) => {
+    const parsed = atOnce(parseJobFileInSteps(text, (pool) => defaults[pool] ?? {}));
+    return parsed.kind === "job" ? resolve(parsed.job) : assert.fail(JSON.stringify(parsed));
+  };
+  const spec = read(
+    "{time: none, components: {a: {command: a}, b: {command: b, pool: cpu, onHang: report}}}",
+  );
+  expect(read(printJob(spec, { poolDefaults: { time: "1h" }, otherDefaults: defaults }))).toEqual(spec);
+});
+
+it("the table of properties and the schema agree on what a component has for itself", () => {
+  const own = PROPERTY_ROWS.flatMap(([name, row]) => (row.own ? name : []));
+  expect(own.toSorted()).toEqual(Object.keys(componentProperties.shape).toSorted());
 });
 
 it.each([

@@ -1,3 +1,4 @@
+import { mainId } from "../../model/job/components.ts";
 import { activeAttempt, type JobRecord } from "../../model/job/job.ts";
 import { listVersions } from "../../model/secrets/former-secrets.ts";
 import { listMaskedValues, type MaskedValues } from "../../model/secrets/masked-values.ts";
@@ -7,7 +8,9 @@ import { KEPT_OWNER, ownerOfJob, unsealInMesh } from "../security/sealing.ts";
 
 /** For the texts that the job's nodes report. A node may lack a value: after its restart, or before its upgrade. */
 export function maskOfJob(view: StateView, job: JobRecord | undefined): Mask {
-  const { credentials = [], others = [] } = job ? openMaskedValues(view, job) : {};
+  const { credentials = [], others = [] } = job
+    ? openMaskedValues(view, view.liveJob(mainId(job)) ?? job)
+    : {};
   return new Mask([...credentials, ...others]);
 }
 

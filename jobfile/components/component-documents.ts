@@ -1,7 +1,7 @@
 // The components of an unchecked job. Each is a change of the top level, which holds the defaults for all.
 import { z } from "zod";
 import type { Fault } from "../../model/fault.ts";
-import { inComponent } from "../../model/job/component-path.ts";
+import { componentPath } from "../../model/job/component-path.ts";
 import { COMPONENTS_MAX } from "../../model/job/components.ts";
 import { canonical } from "../canonical.ts";
 import { isObject, type Entries } from "../merge-patch.ts";
@@ -48,6 +48,16 @@ export function joinDocuments(job: Entries, documents: ReadonlyMap<string, Entri
   return { ...splitProperties(main).whole, components: Object.fromEntries(components) };
 }
 
+/** The job with each component changed as a job of its own. It is the same object if none has changed. */
+export function mapDocuments(job: Entries, change: (one: Entries, component?: string) => Entries): Entries {
+  const documents = documentsOfComponents(job);
+  if (documents.size === 0) return change(job);
+  const changed = new Map([...documents].map(([name, one]) => [name, change(one, name)]));
+  return changed.entries().every(([name, one]) => one === documents.get(name))
+    ? job
+    : joinDocuments(job, changed);
+}
+
 /** The properties that a component may have for itself, and the others. */
 export function splitProperties(job: Entries): { readonly own: Entries; readonly whole: Entries } {
   const { own = [], whole = [] } = Object.groupBy(Object.entries(job), ([name]) =>
@@ -60,7 +70,7 @@ export function splitProperties(job: Entries): { readonly own: Entries; readonly
 export function placeFault(component: string | undefined, fault: Fault): Fault {
   const [property = ""] = fault.path.split(/[.[]/, 1);
   const isOwn = property === "" || OF_COMPONENT.includes(property);
-  return isOwn ? { ...fault, path: inComponent(component, fault.path) } : fault;
+  return isOwn ? { ...fault, path: componentPath(component, fault.path) } : fault;
 }
 
 /** Each component repeats the faults of the whole. */
@@ -69,12 +79,15 @@ export function withoutRepeats(faults: readonly Fault[]): readonly Fault[] {
 }
 
 function layOver(defaults: Entries, own: Entries): Entries {
-  const [inherited, added] = [readVariables(defaults), readVariables(own)];
-  if (inherited === null || added === null) return overlayOrReplace(defaults, own);
+  const [inherited, written] = [readVariables(defaults), readVariables(own)];
+  if (inherited === null || written === null) return overlayOrReplace(defaults, own);
+  const isRepeated = ({ name, ...source }: Entries): boolean =>
+    Object.keys(source).length === 0 && inherited.secrets.some((one) => one["name"] === name);
+  const added = { ...written, secrets: written.secrets.filter((one) => !isRepeated(one)) };
   const { env, secrets } = canonical(own).job;
   const named = new Set([...added.env, ...added.secrets].map(({ name }) => name));
-  const merge = (list: keyof Variables, written: unknown): Entries => {
-    const kept = written === null ? [] : inherited[list].filter(({ name }) => !named.has(name));
+  const merge = (list: keyof Variables, given: unknown): Entries => {
+    const kept = given === null ? [] : inherited[list].filter(({ name }) => !named.has(name));
     const all = [...added[list].filter(({ value }) => value !== null), ...kept];
     return all.length === 0 ? {} : { [list]: all };
   };

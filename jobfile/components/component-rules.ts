@@ -1,6 +1,7 @@
 import type { Fault } from "../../model/fault.ts";
 import { COMPONENTS_MAX } from "../../model/job/components.ts";
-import type { Entries } from "../merge-patch.ts";
+import { canonical } from "../canonical.ts";
+import { isObject, type Entries } from "../merge-patch.ts";
 import type { DocumentView, Report } from "../text/document-view.ts";
 
 const ONE_SIZE = "one fixed size for each component";
@@ -16,22 +17,42 @@ const NOT_WITH_COMPONENTS = {
 
 type Refused = keyof typeof NOT_WITH_COMPONENTS;
 
-export function isRefusedBesideComponents(property: string): property is Refused {
-  return Object.hasOwn(NOT_WITH_COMPONENTS, property);
+export function faultBesideComponents(property: Refused | "spot"): Fault {
+  const found = (what: string): string => `${what} in a job with components`;
+  if (property === "spot")
+    return { path: "spot", found: found('"prefer"'), allowed: "only or never, or no spot for any machine" };
+  const [path, what] = property === "minNodeCount" ? ["nodes", "a range of nodes"] : [property, property];
+  return { path, found: found(what), allowed: NOT_WITH_COMPONENTS[property] };
 }
 
-export function faultBesideComponents(property: Refused): Fault {
-  const [path, what] = property === "minNodeCount" ? ["nodes", "a range of nodes"] : [property, property];
-  return { path, found: `${what} in a job with components`, allowed: NOT_WITH_COMPONENTS[property] };
+/** For a property inside a component that no component has for itself. */
+export function faultOfWholeProperty(path: string, property: string): Fault {
+  return isRefused(property)
+    ? { ...faultBesideComponents(property), path }
+    : { path, found: "a property of the whole job", allowed: `${property} only at the top level` };
 }
 
 /** The rules for one result of `documentsOfComponents`. */
 export function componentRules(job: DocumentView, report: Report): void {
   if (!job.has("components")) return;
-  const faults = job.names.filter(isRefusedBesideComponents).map(faultBesideComponents);
-  for (const { path, found, allowed } of faults) report(path, found, allowed);
-  if (job.text("spot") === "prefer")
-    report("spot", '"prefer" in a job with components', "only or never, or no spot for any machine");
+  const refused = [
+    ...job.names.filter(isRefused),
+    ...(job.text("spot") === "prefer" ? ["spot" as const] : []),
+  ];
+  for (const { path, found, allowed } of refused.map(faultBesideComponents)) report(path, found, allowed);
+}
+
+/** Warns of each default at the top level that all components replace, as one from an option such as `--gpus` may be. */
+export function warnOfUnusedDefaults(defaults: Entries, components: Entries): readonly string[] {
+  const all = Object.values(components)
+    .filter(isObject)
+    .map((one) => canonical(one).job);
+  return Object.entries(canonical(defaults).job)
+    .filter(([name, value]) => typeof value !== "object" && all.every((one) => name in one))
+    .map(
+      ([name]) =>
+        `${name} has no effect, because each component sets its own: use --set components.NAME.${name}=VALUE`,
+    );
 }
 
 /** The faults of the components together. @param documents from `documentsOfComponents` */
@@ -63,4 +84,20 @@ export function faultsOfWhole(
       "at least one component without ready, whose end ends the job; submit a server that should live on as a job of its own",
     );
   return faults;
+}
+
+/** A warning names its component, unless all have it. */
+export function nameWarnings(
+  all: readonly (readonly [string | undefined, readonly string[]])[],
+): readonly string[] {
+  const named = all.flatMap(([name, warnings]) =>
+    warnings.map((warning) =>
+      all.every(([, others]) => others.includes(warning)) ? warning : `component ${name}: ${warning}`,
+    ),
+  );
+  return [...new Set(named)];
+}
+
+function isRefused(property: string): property is Refused {
+  return Object.hasOwn(NOT_WITH_COMPONENTS, property);
 }

@@ -3,7 +3,9 @@ import { describeFault } from "../../model/fault.ts";
 import { separateComponents } from "../../model/job/component-specs.ts";
 import type { JobSpec } from "../../model/job/job.ts";
 import type { DefaultsLookup } from "../../model/pool/pool-rules.ts";
+import { overlaySettings } from "../overlay.ts";
 import { parseJobDocument, parseJobFile } from "../parse-job-file.ts";
+import { resolveJob } from "../references/resolve-job.ts";
 import { resolve } from "../resolve.ts";
 
 const gen = { command: "serve", ready: "/health" };
@@ -117,6 +119,48 @@ test("a warning names its component, unless all have it", () => {
     components: { gen: { ...gen, spread: true }, train },
   });
   expect(warning).toMatch(/^component gen: spread has no effect[^;]*; nodeTimeout has no effect[^;]*$/);
+});
+
+test("a default that all components replace gets a warning", () => {
+  const { warning } = parse({
+    gpus: 2,
+    components: { gen: { ...gen, gpusPerNode: 1 }, train: { ...train, gpus: 1 } },
+  });
+  expect(warning).toContain("--set components.NAME.gpus=");
+});
+
+test("--set changes a component by the rules for a job, and an option only the top level", () => {
+  const written = { components: { gen: { ...gen, gpu: "A100:4", env: ["A=1"] }, train } };
+  const set = ["components.gen.gpus=2", "components.gen.env.B=2", "gpus=1"];
+  const { gen: server, train: trainer } = specsOf(overlaySettings(written, set));
+  expect(server).toMatchObject({
+    shape: { gpus: 2 },
+    environment: [{ name: "A" }, { name: "B", value: "2" }],
+  });
+  expect(server?.gpu).toEqual(specsOf(written)["gen"]?.gpu);
+  expect(trainer).toMatchObject({ shape: { gpus: 1 }, environment: [] });
+});
+
+test("a value of the shell becomes a secret only of the components that refer to it", () => {
+  const resolved = resolveJob(
+    {
+      env: { URL: "http://$GPUMESH_ADDRESS_gen/$PORT" },
+      components: {
+        gen: { ...gen, env: { KEY: "${ONE}" } },
+        train: { ...train, env: { KEY: "${TWO}" } },
+        idle: train,
+      },
+    },
+    { shell: (name) => ({ ONE: "first", TWO: "second", PORT: "80" })[name], listPoolVariables: () => [] },
+  );
+  if (resolved.kind === "faults") throw new Error(resolved.faults.map(describeFault).join("\n"));
+  expect(Object.fromEntries(resolved.secretValues)).toEqual({
+    "components.gen.KEY": "first",
+    "components.train.KEY": "second",
+  });
+  const { idle } = specsOf(resolved.job);
+  expect(idle?.environment).toEqual([{ name: "URL", value: "http://$GPUMESH_ADDRESS_gen/$PORT" }]);
+  expect(idle).not.toHaveProperty("secrets");
 });
 
 describe("a refusal has its place, and says what to write", () => {

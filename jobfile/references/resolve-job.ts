@@ -1,16 +1,11 @@
 import { findNodeVariable } from "../../launch/node-variables.ts";
 import type { Fault } from "../../model/fault.ts";
-import { inComponent } from "../../model/job/component-path.ts";
+import { componentPath } from "../../model/job/component-path.ts";
 import { addressVariable } from "../../model/job/server.ts";
 import { looksLikeCredential } from "../../model/secrets/credential-names.ts";
 import { DOLLAR, listNames, type Template } from "../../model/text/template.ts";
 import { canonical, withLongNames } from "../canonical.ts";
-import {
-  documentsOfComponents,
-  joinDocuments,
-  placeFault,
-  withoutRepeats,
-} from "../components/component-documents.ts";
+import { mapDocuments, placeFault, withoutRepeats } from "../components/component-documents.ts";
 import { isObject, type Entries } from "../merge-patch.ts";
 import { PLACEHOLDER } from "../sweep/literal-values.ts";
 import { listVariables } from "../variable-list.ts";
@@ -37,7 +32,7 @@ export type ResolvedJob =
       readonly kind: "job";
       /** The same object if a node can take it as it is. */
       readonly job: Entries;
-      /** For the secrets that `job` only names. Those of a component are `inComponent`. */
+      /** For the secrets that `job` only names. A component's have their `componentPath`. */
       readonly secretValues: ReadonlyMap<string, string>;
       readonly leftToImage: readonly string[];
     };
@@ -47,23 +42,21 @@ export type ResolvedJob =
  * the shell or from a secret becomes a secret.
  */
 export function resolveJob(written: Entries, surroundings: Surroundings): ResolvedJob {
-  const documents = documentsOfComponents(written);
-  if (documents.size === 0) return resolveOne(written, surroundings);
   const faults: Fault[] = [];
-  const changed = new Map<string, Entries>();
   const secretValues = new Map<string, string>();
   const leftToImage = new Set<string>();
-  for (const [name, document] of documents) {
-    const resolved = resolveOne(document, surroundings);
-    if (resolved.kind === "faults") faults.push(...resolved.faults.map((fault) => placeFault(name, fault)));
-    else {
-      if (resolved.job !== document) changed.set(name, resolved.job);
-      for (const [secret, value] of resolved.secretValues) secretValues.set(inComponent(name, secret), value);
-      for (const left of resolved.leftToImage) leftToImage.add(left);
+  const job = mapDocuments(written, (one, component) => {
+    const resolved = resolveOne(one, surroundings);
+    if (resolved.kind === "faults") {
+      faults.push(...resolved.faults.map((fault) => placeFault(component, fault)));
+      return one;
     }
-  }
+    for (const [name, value] of resolved.secretValues)
+      secretValues.set(componentPath(component, name), value);
+    for (const name of resolved.leftToImage) leftToImage.add(name);
+    return resolved.job;
+  });
   if (faults.length > 0) return { kind: "faults", faults: withoutRepeats(faults) };
-  const job = changed.size === 0 ? written : joinDocuments(written, new Map([...documents, ...changed]));
   return { kind: "job", job, secretValues, leftToImage: [...leftToImage] };
 }
 

@@ -3,7 +3,7 @@ import { UNKNOWN_PROPERTY, type Fault } from "../../model/fault.ts";
 import { pathText } from "../text/document-path.ts";
 import type { Path } from "../text/document-path.ts";
 import { adviseOnField, type FileForm } from "../advice/unknown-field.ts";
-import { faultBesideComponents, isRefusedBesideComponents } from "../components/component-rules.ts";
+import { faultOfWholeProperty } from "../components/component-rules.ts";
 import { NATIVE_ONLY_NAMES, nativeJobFile } from "./job-file-schema.ts";
 import { FAULTS_MAX } from "../limits.ts";
 import { oddIn, shownText } from "../text/odd-character.ts";
@@ -93,9 +93,7 @@ function unknownProperty(name: string, path: Path, known: string, form?: FileFor
     return { path: place, found, allowed: `${name} only in a job file without the "properties" wrapper` };
   }
   if (path.at(-2) === "components" && Object.hasOwn(nativeJobFile.shape, name))
-    return isRefusedBesideComponents(name)
-      ? { ...faultBesideComponents(name), path: place }
-      : { path: place, found: "a property of the whole job", allowed: `${name} only at the top level` };
+    return faultOfWholeProperty(place, name);
   const advice = form && adviseOnField(name, path, names, form);
   return { path: place, found, allowed: advice ?? `one of ${listedNames(names)}` };
 }

@@ -25,7 +25,8 @@ export function withLiteralsByVariable(job: Entries, isLiteral: (key: string) =>
     return value.replace(PLACEHOLDER, (written, key: string, offset: number) => {
       if (!isLiteral(key)) return written;
       const variable = `PARAM_${key.toUpperCase()}`;
-      if (path[0] === "environmentVariables" || path[0] === "env") return `\${${variable}}`;
+      const [property] = path[0] === "components" ? path.slice(2) : path;
+      if (property === "environmentVariables" || property === "env") return `\${${variable}}`;
       return SHELL_PROPERTIES.has(path.at(-1) ?? "") ? expandAt(value, offset, variable) : written;
     });
   };

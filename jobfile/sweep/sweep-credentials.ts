@@ -1,13 +1,15 @@
+import { componentPath } from "../../model/job/component-path.ts";
 import type { NamedValue } from "../../model/job/job.ts";
 import { asSecret, isCredential } from "../../model/secrets/hidden-variables.ts";
 import { canonical } from "../canonical.ts";
+import { mapDocuments } from "../components/component-documents.ts";
 import { isObject, type Entries } from "../merge-patch.ts";
 import { readDocument } from "../text/read-document.ts";
 import { PLACEHOLDER } from "./literal-values.ts";
 
 export interface SplitSweepFile {
   readonly file: string;
-  /** By the names of their variables. */
+  /** By the names of their variables, or by `componentPath`. */
   readonly credentials: ReadonlyMap<string, string>;
 }
 
@@ -20,7 +22,10 @@ export function splitOffCredentials(file: string): SplitSweepFile {
   const read = readDocument(file, "kept");
   const found: NamedValue[] = [];
   const sweep = read.kind !== "faults" && isObject(read.value) ? read.value : {};
-  const job = withoutCredentials(sweep["job"], found);
+  const { job: written } = sweep;
+  const job = isObject(written)
+    ? mapDocuments(written, (one, name) => withoutCredentials(one, found, name))
+    : written;
   return {
     file: found.length === 0 ? file : JSON.stringify({ ...sweep, job }, null, 2),
     credentials: new Map(found.map(({ name, value }) => [name, value])),
@@ -28,8 +33,7 @@ export function splitOffCredentials(file: string): SplitSweepFile {
 }
 
 /** Adds the credentials to `found`. Faulty parts stay for the parser to report. */
-function withoutCredentials(job: unknown, found: NamedValue[]): unknown {
-  if (!isObject(job)) return job;
+function withoutCredentials(job: Entries, found: NamedValue[], component?: string): Entries {
   // Batch AI's form.
   if (isObject(job["properties"]))
     return { ...job, properties: withoutCredentials(job["properties"], found) };
@@ -41,7 +45,7 @@ function withoutCredentials(job: unknown, found: NamedValue[]): unknown {
   if (!Array.isArray(variables)) return job;
   const credentials = variables.filter(isFixedCredential);
   if (credentials.length === 0) return job;
-  found.push(...credentials);
+  found.push(...credentials.map((one) => ({ ...one, name: componentPath(component, one.name) })));
   const { secrets = [] } = job;
   const added = credentials.map(asSecret);
   return {

@@ -3,6 +3,8 @@ import { isPattern } from "../../model/metrics/output-reader.ts";
 import type { DefaultsLookup } from "../../model/pool/pool-rules.ts";
 import { faultOfEnvironment } from "../../model/text/environment-limits.ts";
 import type { Fault } from "../../model/fault.ts";
+import { mapComponents } from "../../model/job/component-specs.ts";
+import { listComponents } from "../../model/job/components.ts";
 import type { JobSpec, NamedValue } from "../../model/job/job.ts";
 import { placeOfSecret } from "../../model/secrets/secret.ts";
 import type { Sweep, SweepRules, TrialParameters } from "../../model/job/sweep.ts";
@@ -321,24 +323,18 @@ function trialOf(
   const wrong = parsed.kind === "faults" ? parsed.faults : faultsOfJob(parsed);
   if (parsed.kind === "faults" || wrong.length > 0)
     return { kind: "faults", faults: faultsOfTrial(parameters, wrong) };
-  const spec = resolve(parsed.job);
-  const own = new Set(spec.environment.map((variable) => variable.name));
-  const added = Object.entries(parameters)
-    .map(([key, one]): NamedValue => ({
-      name: `PARAM_${key.toUpperCase()}`,
-      value: String(one),
-      ...(isLiteral(key) && { literal: true }),
-    }))
-    .filter((variable) => !own.has(variable.name));
-  const environment = [...spec.environment, ...added];
-  const tooMuch = faultOfEnvironment(environment);
-  if (tooMuch !== null) return { kind: "faults", faults: faultsOfTrial(parameters, [tooMuch]) };
-  return {
-    kind: "trial",
-    parameters,
-    spec: { ...spec, environment },
-    ...defined({ warning: parsed.warning }),
-  };
+  const variables = Object.entries(parameters).map(([key, one]): NamedValue => ({
+    name: `PARAM_${key.toUpperCase()}`,
+    value: String(one),
+    ...(isLiteral(key) && { literal: true }),
+  }));
+  const spec = mapComponents(resolve(parsed.job), (one) => {
+    const own = new Set(one.environment.map(({ name }) => name));
+    return { ...one, environment: [...one.environment, ...variables.filter(({ name }) => !own.has(name))] };
+  });
+  const [tooMuch] = listComponents(spec).flatMap(({ environment }) => faultOfEnvironment(environment) ?? []);
+  if (tooMuch !== undefined) return { kind: "faults", faults: faultsOfTrial(parameters, [tooMuch]) };
+  return { kind: "trial", parameters, spec, ...defined({ warning: parsed.warning }) };
 }
 
 /** The faults of a trial's job as faults of the sweep's file. */
@@ -369,8 +365,8 @@ function faultsOfJob({
   notSupportedYet,
 }: Extract<ParsedJob, { kind: "job" }>): readonly Fault[] {
   const missing = notSupportedYet.map(faultOfUnsupported);
-  const shown = [...secretValues.keys()].map((name) => ({
-    path: placeOfSecret(name),
+  const shown = [...new Set(secretValues.keys().map(placeOfSecret))].map((path) => ({
+    path,
     found: "a value (not shown)",
     allowed:
       "only the name of a stored secret, because sweep files are saved as written; store the value with: gpumesh secret set NAME",

@@ -10,7 +10,9 @@ export interface Property {
   readonly kept?: "until removal" | "always";
   /** The names in a job file by which a pool may give it a default. An upload must not depend on it, unless the CLI asks the pool first. */
   readonly poolDefaults?: readonly string[];
-  /** In a job with components, only the main one has it. Sidecars inherit all else that is not in `componentProperties`. */
+  /** Each component of a job has it for itself, as `componentProperties` says. */
+  readonly own?: true;
+  /** In a job with components, only the main one has it. Sidecars inherit all else that is not `own`. */
   readonly mainOnly?: true;
 }
 
@@ -21,29 +23,30 @@ export const JOB_PROPERTIES = {
     shown: "translated",
     // A summary has only the beginning of the command, for searches.
     kept: "until removal",
+    own: true,
   },
-  failFast: { shown: "translated" },
-  detectBash: { shown: "translated" },
-  nodeCount: { shown: "translated", kept: "always" },
+  failFast: { shown: "translated", own: true },
+  detectBash: { shown: "translated", own: true },
+  nodeCount: { shown: "translated", kept: "always", own: true },
   // The scheduler learns from ended jobs how much of their time limits they use, and which GPUs they ask for.
   maxRunSeconds: { shown: "translated", kept: "until removal", poolDefaults: ["time"] },
   priority: { shown: "translated", kept: "always", poolDefaults: ["priority"] },
-  shape: { shown: "translated", kept: "always", poolDefaults: ["gpus", "gpu", "slotsPerNode"] },
-  gpu: { shown: "translated", kept: "until removal", poolDefaults: ["gpu"] },
-  gpuIds: { shown: "as it is" },
-  gpuUuids: { shown: "translated" },
-  limits: { shown: "translated", poolDefaults: ["resources"] },
+  shape: { shown: "translated", kept: "always", poolDefaults: ["gpus", "gpu", "slotsPerNode"], own: true },
+  gpu: { shown: "translated", kept: "until removal", poolDefaults: ["gpu"], own: true },
+  gpuIds: { shown: "as it is", own: true },
+  gpuUuids: { shown: "translated", own: true },
+  limits: { shown: "translated", poolDefaults: ["resources"], own: true },
 
   // Where and when it runs
-  pool: { shown: "translated", kept: "always" },
+  pool: { shown: "translated", kept: "always", own: true },
   workspace: { shown: "translated", kept: "always" },
   experiment: { shown: "translated", kept: "always" },
-  nodeLabels: { shown: "translated" },
-  nodeNames: { shown: "translated" },
-  sameLabel: { shown: "as it is" },
-  spot: { shown: "as it is", poolDefaults: ["spot"] },
+  nodeLabels: { shown: "translated", own: true },
+  nodeNames: { shown: "translated", own: true },
+  sameLabel: { shown: "as it is", own: true },
+  spot: { shown: "as it is", poolDefaults: ["spot"], own: true },
   prefersSpot: { shown: "translated", mainOnly: true },
-  spread: { shown: "as it is", poolDefaults: ["spread"] },
+  spread: { shown: "as it is", poolDefaults: ["spread"], own: true },
   alternatives: { shown: { leftOut: "alternatives" }, mainOnly: true },
   alternative: { shown: "never", mainOnly: true },
   moveUpAfterSeconds: { shown: { leftOut: "moveUpAfter" }, mainOnly: true },
@@ -62,20 +65,20 @@ export const JOB_PROPERTIES = {
   copiedFrom: { shown: "never", kept: "always", mainOnly: true },
   copied: { shown: "never", kept: "always", mainOnly: true },
   git: { shown: "never" },
-  pythonEnvironment: { shown: { leftOut: "pythonEnvironment" } },
-  uploadedEnvironment: { shown: { leftOut: "pythonEnvironment" }, kept: "until removal" },
-  container: { shown: "translated" },
-  setup: { shown: "as it is", kept: "until removal" },
-  preparation: { shown: "translated" },
-  environment: { shown: "translated" },
-  secrets: { shown: { leftOut: "secrets" } },
+  pythonEnvironment: { shown: { leftOut: "pythonEnvironment" }, own: true },
+  uploadedEnvironment: { shown: { leftOut: "pythonEnvironment" }, kept: "until removal", own: true },
+  container: { shown: "translated", own: true },
+  setup: { shown: "as it is", kept: "until removal", own: true },
+  preparation: { shown: "translated", own: true },
+  environment: { shown: "translated", own: true },
+  secrets: { shown: { leftOut: "secrets" }, own: true },
   runAs: { shown: "as it is" },
   account: { shown: "never" },
   confined: { shown: "never" },
   credential: { shown: "never" },
   expose: { shown: "as it is" },
-  ready: { shown: "as it is" },
-  readyTimeout: { shown: "as it is" },
+  ready: { shown: "as it is", own: true },
+  readyTimeout: { shown: "as it is", own: true },
 
   // Its files
   workingDirectory: { shown: "translated" },
@@ -109,8 +112,8 @@ export const JOB_PROPERTIES = {
   onPreempt: { shown: "as it is", mainOnly: true },
   savesOnNotice: { shown: "as it is", mainOnly: true },
   onTimeLimit: { shown: "as it is", poolDefaults: ["onTimeLimit"] },
-  hangAfterSeconds: { shown: "translated", poolDefaults: ["hangAfter"] },
-  onHang: { shown: "as it is", poolDefaults: ["onHang"] },
+  hangAfterSeconds: { shown: "translated", poolDefaults: ["hangAfter"], own: true },
+  onHang: { shown: "as it is", poolDefaults: ["onHang"], own: true },
   onNodeLost: { shown: "as it is", poolDefaults: ["onNodeLost"] },
   requeue: { shown: "as it is" },
   nodeTimeout: { shown: "as it is", poolDefaults: ["nodeTimeout"] },
@@ -120,7 +123,7 @@ export const JOB_PROPERTIES = {
   trial: { shown: { leftOut: "sweep" }, kept: "always", mainOnly: true },
   fromPool: { shown: "never" },
   component: { shown: "never", kept: "always" },
-  sidecars: { shown: { leftOut: "components" }, mainOnly: true },
+  sidecars: { shown: "translated", mainOnly: true },
 } as const satisfies Record<keyof JobSpec, Property>;
 
 type Rows = typeof JOB_PROPERTIES;

@@ -80,6 +80,8 @@ const TRANSLATIONS: {
       ? {}
       : { [rule.kind === "only" ? "retryOnExitCodes" : "failOnExitCodes"]: rule.codes },
   hangAfterSeconds: (seconds) => ({ hangAfter: seconds === null ? "never" : isoDuration(seconds) }),
+  // `formatJobFile` writes each component by itself.
+  sidecars: () => ({}),
 };
 
 /** These lists are empty by default. Any other empty list is the user's choice. */
@@ -113,37 +115,67 @@ export interface Surroundings {
   /** As in a job file, for the spec of a whole array. */
   readonly array?: string | undefined;
   readonly poolDefaults?: Properties;
+  /** By pool, for the components in other pools than the job's. */
+  readonly otherDefaults?: Readonly<Record<string, Properties>>;
 }
 
 /**
  * The job as a job file in YAML, without default values. A comment names the properties that it lacks.
  *
- * @param more further properties, which go before those of `toJobFile`
+ * @param writeMore further properties, which go before those of `toJobFile`. In a job with components, it gets the
+ *   properties of the whole, and then those of each component.
  */
 export function formatJobFile(
   spec: JobSpec,
-  { array, poolDefaults = {} }: Surroundings = {},
-  more: Properties = {},
+  { array, poolDefaults = {}, otherDefaults = {} }: Surroundings = {},
+  writeMore: (part: JobSpec) => Properties = () => ({}),
 ): string {
-  const file: Record<string, unknown> = { ...toJobFile(spec), ...more };
   const leftOut = new Set<string>();
+  const write = (part: JobSpec, defaults: readonly string[]): Properties =>
+    writePart(part, defaults, writeMore(part), leftOut);
+  const writeSome = (one: Partial<JobSpec>, own?: true): Properties => {
+    const rows = PROPERTY_ROWS.filter(([, row]) => row.own === own);
+    const defaults = one.pool === spec.pool ? poolDefaults : (otherDefaults[one.pool ?? ""] ?? {});
+    const part = Object.fromEntries(rows.map(([name]) => [name, one[name]])) as unknown as JobSpec;
+    return write(
+      part,
+      rows.flatMap(([, row]) => row.poolDefaults ?? []).filter((name) => name in defaults),
+    );
+  };
+  const { component, sidecars } = spec;
+  const components =
+    component &&
+    sidecars &&
+    [{ ...spec, name: component.name }, ...sidecars].map((one) => [one.name, writeSome(one, true)] as const);
+  const file = components
+    ? { ...writeSome(spec), components: Object.fromEntries(components) }
+    : { ...write(spec, Object.keys(poolDefaults)), array };
+  const lines = listSet(file).map(([name, value]) => `${name}:${formatValue(value, "  ")}\n`);
+  return lines.join("") + (leftOut.size === 0 ? "" : `# Not shown: ${[...leftOut].join(", ")}\n`);
+}
+
+/** Adds the words for what it lacks to `leftOut`. @param defaults the names of its pool's defaults */
+function writePart(
+  spec: JobSpec,
+  defaults: readonly string[],
+  more: Properties,
+  leftOut: Set<string>,
+): Properties {
+  const file: Record<string, unknown> = { ...toJobFile(spec), ...more };
   for (const [name, { shown }] of PROPERTY_ROWS)
     if (spec[name] !== undefined && typeof shown === "object" && !(shown.leftOut in more))
       leftOut.add(shown.leftOut);
   if (spec.container?.login && !("containerSettings" in more)) leftOut.add("credentials");
   if (hasInput(spec)) leftOut.add("stdin");
-  file["array"] = array;
-  for (const name of Object.keys(poolDefaults)) {
+  for (const name of defaults) {
     const isPrinted = file[name] !== undefined && file[name] !== null;
     if (isPrinted || leftOut.has(name)) continue;
     const declining = DECLINED[name]?.(file) ?? {};
     for (const [key, value] of Object.entries(declining)) file[key] ??= value;
   }
-
-  const lines = listSet(file)
-    .filter(([name, value]) => !EMPTY_BY_DEFAULT.has(name) || [value].flat().length > 0)
-    .map(([name, value]) => `${name}:${formatValue(value, "  ")}\n`);
-  return lines.join("") + (leftOut.size === 0 ? "" : `# Not shown: ${[...leftOut].join(", ")}\n`);
+  return Object.fromEntries(
+    listSet(file).filter(([name, value]) => !EMPTY_BY_DEFAULT.has(name) || [value].flat().length > 0),
+  );
 }
 
 /** The properties that a job file can show of the job. Null and undefined stand for defaults. */

@@ -1,7 +1,7 @@
 import type { JobSpec, NamedValue } from "../job/job.ts";
 import { DOLLAR } from "../text/template.ts";
 import { looksLikeCredential } from "./credential-names.ts";
-import { isVolumeSecret, REGISTRY_PASSWORD, secretsIn, type Secret } from "./secret.ts";
+import { isVolumeSecret, listAllSecrets, REGISTRY_PASSWORD, type Secret } from "./secret.ts";
 
 /** The values that only a job's own user sees. */
 export interface MaskedValues {
@@ -11,7 +11,10 @@ export interface MaskedValues {
   readonly others: readonly string[];
 }
 
-type Spec = Pick<JobSpec, "environment" | "secrets" | "container" | "volumes" | "export" | "resumeBucket">;
+type Spec = Pick<
+  JobSpec,
+  "environment" | "secrets" | "container" | "volumes" | "export" | "resumeBucket" | "sidecars"
+>;
 
 /** Before a name of the submitter's shell, it names a secret that is there only to be masked. */
 export const MASKED_PREFIX = "MASKED_";
@@ -23,9 +26,13 @@ const DECIMAL = /^[-+]?\d*\.\d+(?:e[-+]?\d{1,3})?$/i;
 const REFERENCE = new RegExp(String.raw`\$\{(?!${DOLLAR.name}\})\w+\}|\$[A-Za-z_]\w*`);
 const PASSWORD_IN_URL = /:\/\/[^\s/:@]*:([^\s/@]+)@/g;
 
-/** @param valuesOf the values that a secret has had for the job */
+/**
+ * Those of all components, because they write to one folder, and may log what the others send them.
+ *
+ * @param valuesOf the values that a secret has had for the job
+ */
 export function listMaskedValues(spec: Spec, valuesOf: (secret: Secret) => readonly string[]): MaskedValues {
-  const secrets = secretsIn(spec);
+  const secrets = listAllSecrets(spec);
   const rest = secrets.filter((secret) => !isCredential(secret));
   const textsOf = (secret: Secret): readonly string[] =>
     secret.expand ? valuesOf(secret).flatMap(withFixedParts) : valuesOf(secret);
@@ -42,7 +49,7 @@ export function listMaskedValues(spec: Spec, valuesOf: (secret: Secret) => reado
   return {
     credentials: [
       ...secrets.filter(isCredential).flatMap(textsOf),
-      ...spec.environment
+      ...listAllVariables(spec)
         .filter(isCredential)
         .flatMap(({ value, literal }) => (literal ? [value] : withFixedParts(value))),
       ...rest
@@ -77,7 +84,13 @@ function withFixedParts(text: string): readonly string[] {
 
 /** Whether the job may have such values. */
 export function mayHaveMaskedValues(spec: Spec): boolean {
-  return secretsIn(spec).length > 0 || spec.environment.some(isCredential);
+  return listAllSecrets(spec).length > 0 || listAllVariables(spec).some(isCredential);
+}
+
+function listAllVariables({ environment, sidecars }: Spec): readonly NamedValue[] {
+  return sidecars === undefined
+    ? environment
+    : [...environment, ...sidecars.flatMap((one) => one.environment)];
 }
 
 function isBatchScript({ secrets = [] }: Pick<JobSpec, "secrets">): boolean {

@@ -1,4 +1,4 @@
-import { inComponent, splitComponentPath } from "../job/component-path.ts";
+import { componentPath, splitComponentPath } from "../job/component-path.ts";
 import type { JobSpec } from "../job/job.ts";
 import type { Volume } from "../job/volume.ts";
 
@@ -40,11 +40,11 @@ export const SECRET_NAME_PATTERN = /^[-\w]{1,127}$/;
 /** The name that the password of an image's registry has among a job's secrets. No variable has it. */
 export const REGISTRY_PASSWORD = "containerSettings.imageSourceRegistry.credentials.password";
 
-/** Where the secret stands in the job. Its name may be `inComponent`. */
+/** Where the secret stands in the job. Its name may be a `componentPath`. */
 export function placeOfSecret(name: string): string {
   const { component, path } = splitComponentPath(name);
   if (component !== undefined)
-    return isVolumeSecret(path) ? placeOfSecret(path) : inComponent(component, placeOfSecret(path));
+    return isVolumeSecret(path) ? placeOfSecret(path) : componentPath(component, placeOfSecret(path));
   if (name.startsWith(`${SECRET_PREFIX}/`)) return name.slice(SECRET_PREFIX.length + 1);
   return name === REGISTRY_PASSWORD || isVolumeSecret(name) ? name : `secrets.${name}`;
 }
@@ -63,6 +63,15 @@ export function secretsIn(spec: Holder): readonly Secret[] {
 /** Those of its sidecars too. Several components may each have a secret of one name. */
 export function listAllSecrets(spec: Holder & Pick<JobSpec, "sidecars">): readonly Secret[] {
   return spec.sidecars === undefined ? secretsIn(spec) : [spec, ...spec.sidecars].flatMap(secretsIn);
+}
+
+/** The same, each with the name of its component if the job has any. */
+export function listSecretsByComponent(spec: JobSpec): readonly (Secret & { readonly component?: string })[] {
+  const { component, sidecars = [] } = spec;
+  if (component === undefined) return secretsIn(spec);
+  return [{ ...spec, name: component.name }, ...sidecars].flatMap((one) =>
+    secretsIn(one).map((secret) => ({ ...secret, component: one.name })),
+  );
 }
 
 /** The spec with other values for all its secrets. `component` is undefined in a plain job. */

@@ -5,7 +5,7 @@ import { parseJobFileInSteps, type ParsedJob } from "../../jobfile/parse-job-fil
 import type { Pausable } from "../../jobfile/text/pausable.ts";
 import { defined } from "../../model/defined.ts";
 import type { Fault } from "../../model/fault.ts";
-import { inComponent } from "../../model/job/component-path.ts";
+import { componentPath } from "../../model/job/component-path.ts";
 import { lookUpDefaults } from "../../model/pool/pool-rules.ts";
 import type { Principal } from "../../model/users/principal.ts";
 import type { StateView } from "../../state/state-view.ts";
@@ -29,7 +29,7 @@ export function* readJob(
   const check = ([component, one]: readonly [string | undefined, JobFile]): readonly Fault[] => {
     const secrets = one.secrets?.map((secret) => ({
       ...secret,
-      value: parsed.secretValues.get(inComponent(component, secret.name)),
+      value: parsed.secretValues.get(componentPath(component, secret.name)),
     }));
     return checkComponentReferences(mesh, component, { ...one, secrets });
   };

@@ -1,6 +1,6 @@
 import { isFrozen } from "../../migration/frozen.ts";
 import type { Fault } from "../../model/fault.ts";
-import { inComponent } from "../../model/job/component-path.ts";
+import { componentPath } from "../../model/job/component-path.ts";
 import type { JobSpec } from "../../model/job/job.ts";
 import type { Link } from "../../model/job/link.ts";
 import { addressVariable, listServers, whyNoServers } from "../../model/job/server.ts";
@@ -28,7 +28,7 @@ function nameClashes(view: StateView, spec: JobSpec, links: readonly Link<Source
   return [spec.component?.name ?? "", ...spec.sidecars.map(({ name }) => name)]
     .filter((name) => servers.some((server) => server.spec.name === name))
     .map((name) => ({
-      path: inComponent(name, ""),
+      path: componentPath(name, ""),
       found: "the name of a server in after",
       allowed: `another name, because ${addressVariable(name)} holds one address`,
     }));

@@ -66,7 +66,7 @@ async function* submitEverywhere(form: Form): AsyncGenerator<readonly [entrance:
 /** A script has a command, a shape and secrets of its own, so only its other properties can equal a native job's. */
 async function* submitScripts(property: keyof JobSpec, { file, sbatch }: Form): AsyncGenerator<Outcome> {
   if (sbatch) yield await entrances.cli(["slurm", "sbatch"], `#!/bin/sh\n#SBATCH ${sbatch}\ntrain\n`);
-  else if (!["toolkit", "shape", "alternatives", "secrets"].includes(property))
+  else if (!["toolkit", "shape", "alternatives", "sidecars", "secrets"].includes(property))
     yield await submit(toSettings(file), SCRIPT);
 }
 
@@ -101,6 +101,7 @@ describe("an entrance that lacks a form names the way", () => {
     ["a job's number", () => submit(["--checkpoint=out", "--resume-from=first"])],
     ["--upload", () => submit(["--set=workingDirectory=/on/nodes", "--export=s3://bucket/runs"])],
     ["job rerun JOB --set", () => entrances.update(PLAIN, ["--gpus=2"])],
+    ["write a job file with components:", () => submit(["--set=components.gen.ready=port"], SCRIPT)],
     ["job submit --export", () => entrances.cli(["slurm", "sbatch", "--export=s3://bucket"], SCRIPT)],
   ])("%s", async (way, act) => {
     expect(await act()).toContain(way);

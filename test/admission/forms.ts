@@ -104,7 +104,7 @@ export const FORMS: Readonly<Record<Exclude<keyof JobSpec, Derived | NeedsNode>,
     { file: { nodeCount: 2, minNodeCount: 1 } },
   ],
   moveUpAfterSeconds: [{ file: { alternatives: [{ pool: "other" }], moveUpAfter: "1h" } }],
-  sidecars: [],
+  sidecars: [{ file: { components: { gen: { ready: "port", pool: "other", gpus: 1 }, train: {} } } }],
   hold: [{ file: { hold: true }, options: "--set hold=yes", sbatch: "--hold" }],
   expose: [{ file: { expose: [6006, 8265] }, options: "--expose 6006,8265", update: "--expose 6006,8265" }],
   ready: [

@@ -19,6 +19,11 @@ export interface Row {
 
 const CONFINED = ["contributor", "one workspace", "workspace operator"] as const;
 const FOREIGN = { says: /only to workspace vision/, binds: ["one workspace", "workspace operator"] } as const;
+/** A job whose main component breaks no rule. */
+const inSidecar = (own: object, whole: object = {}) => ({
+  job: { ...whole, components: { main: {}, side: own } },
+  notBy: /array|map|new command|rerun --set/,
+});
 const MOVED = { from: { pool: "default" }, to: { pool: "strict" } };
 
 export const ROWS: Record<
@@ -38,6 +43,8 @@ export const ROWS: Record<
   storedSecrets: [
     { job: { secrets: { S: { secret: "theirs" } } }, says: /secret theirs belongs to/ },
     { job: { secrets: { S: { secret: "cloud" } } }, says: /provider's key/ },
+    { ...inSidecar({ secrets: { S: { secret: "theirs" } } }), says: /secret theirs belongs to/ },
+    { ...inSidecar({ secrets: { S: { secret: "cloud" } } }), says: /provider's key/ },
     { job: { export: { url: "s3://models", user: "lab", secret: "cloud" } }, says: /provider's key/ },
   ],
   runAs: [{ job: { runAs: "nobody" }, says: /runAs nobody/, binds: CONFINED }],
@@ -57,7 +64,10 @@ export const ROWS: Record<
       notBy: /^map|new command|rerun --set/,
     },
   ],
-  server: [{ job: { readyTimeout: "1m" }, says: /only with ready/ }],
+  server: [
+    { job: { readyTimeout: "1m" }, says: /only with ready/ },
+    { ...inSidecar({ env: { PORT: "80" } }), says: /components.side.env/ },
+  ],
   deadline: [
     {
       job: { deadline: "2023-11-14T23:00:00Z", time: "48h" },
@@ -74,8 +84,14 @@ export const ROWS: Record<
       update: { from: { time: "1h" }, to: { time: "2h" } },
     },
     { job: { pool: "strict", time: "3h" }, says: /limits.time/, update: MOVED },
+    { ...inSidecar({ pool: "strict" }, { time: "3h" }), says: /limits.time/ },
   ],
   priority: [
+    {
+      ...inSidecar({ pool: "strict" }, { time: "1h", priority: 100 }),
+      says: /limits.priority/,
+      binds: CONFINED,
+    },
     {
       job: { pool: "strict", time: "1h", priority: 100 },
       says: /limits.priority/,
@@ -93,6 +109,13 @@ export const ROWS: Record<
   ],
   identity: [
     {
+      ...inSidecar(
+        { pool: "strict" },
+        { time: "1h", volumes: { v: { url: "s3://models", identity: true } } },
+      ),
+      says: /cloudIdentity/,
+    },
+    {
       job: { pool: "strict", time: "1h", export: { url: "s3://models", identity: "true" } },
       says: /cloudIdentity/,
     },
@@ -103,6 +126,7 @@ export const ROWS: Record<
     },
   ],
   secrets: [
+    { ...inSidecar({ secrets: { S: { secret: "unset" } } }), says: /components.side.secrets.S/ },
     { job: { secrets: { S: { secret: "unset" } } }, says: /no secret unset/ },
     { job: { export: { url: "s3://models", user: "lab", secret: "unset" } }, says: /no secret unset/ },
   ],

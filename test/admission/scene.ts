@@ -187,6 +187,7 @@ export class Scene {
   async readNewest(): Promise<JobSpec> {
     const view = this.store.view();
     const id = jobId(view.newestJob);
+    // Of a job with components, this is the last sidecar.
     const job = view.job(id);
     const newest = job ? await this.store.wholeJob(job) : view.array(id);
     assert(newest);

@@ -14,7 +14,12 @@ export async function describeAsFile(mesh: Mesh, job: Job): Promise<string> {
     );
   // The submit has taken `hold` out of the spec.
   const spec: JobSpec = { ...(JSON.parse(specJson) as JobSpec), ...(heldBy && { hold: true }) };
-  const { defaultsJson = "{}" } = (await mesh.pools()).find(({ name }) => name === spec.pool) ?? {};
+  const otherDefaults = Object.fromEntries(
+    (await mesh.pools()).map(({ name, defaultsJson }) => [
+      name,
+      JSON.parse(defaultsJson || "{}") as JobDefaults,
+    ]),
+  );
   const array = tasks?.atOnce ? `${tasks.indexes}%${tasks.atOnce}` : tasks?.indexes;
-  return printJob(spec, { array, poolDefaults: JSON.parse(defaultsJson) as JobDefaults });
+  return printJob(spec, { array, poolDefaults: otherDefaults[spec.pool] ?? {}, otherDefaults });
 }

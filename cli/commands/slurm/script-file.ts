@@ -47,6 +47,11 @@ export function submitScriptFile(
   return withScript(cli, path, text, async (script) => {
     if (flags.name !== undefined) script.options.set("job-name", flags.name);
     const settings = withSettings<Entries>({}, flags);
+    if ("components" in settings)
+      throw new CliError(
+        "a batch script cannot have components: write a job file with components:",
+        EXIT.usage,
+      );
     const [start = "."] = await findDownloadFolders(flags, [JSON.stringify(settings)]);
     const { pool = flags.pool, array = flags.array } = settings;
     if (typeof array === "string") script.options.set("array", array);

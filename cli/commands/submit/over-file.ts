@@ -1,5 +1,5 @@
 import { canonical, withLongNames } from "../../../jobfile/canonical.ts";
-import { mountOf } from "../../../jobfile/implied.ts";
+import { listPrograms, mountOf } from "../../../jobfile/implied.ts";
 import { isObject, type Entries } from "../../../jobfile/merge-patch.ts";
 import { listVariables } from "../../../jobfile/variable-list.ts";
 import type { WorkingDirectory } from "./code/working-directory.ts";
@@ -56,7 +56,7 @@ function overlayFile(job: Entries, flags: JobFlags, tell?: (line: string) => voi
 
 /** The values that `--env` and `--set` give to the job file's secrets. An empty one is no secret. */
 export function findTypedSecrets(job: Entries, flags: CommonFlags): ReadonlyMap<string, string> {
-  const declared = listVariableNames(job["secrets"]);
+  const declared = listPrograms(job).flatMap((one) => listVariableNames(one["secrets"]));
   const typed = canonical(withSettings({ env: variablesOfOptions(flags) }, flags)).job;
   return new Map(
     listVariables(typed["env"])
@@ -77,7 +77,7 @@ function compareWithEnvFiles(job: Entries, { fromEnvFiles = [], secret = [] }: J
   return { kept: listVariableNames(kept), replaced: listVariableNames(replaced) };
 }
 
-/** A native job file with those of the variables that it does not set itself. */
+/** A native job file with those of the variables that it does not set itself. A component with an image or a setup gets none. */
 export async function withDefaultVariables(
   jobFile: string,
   defaults: Readonly<Record<string, string>>,
@@ -86,11 +86,17 @@ export async function withDefaultVariables(
   const { readDocument } = await import("../../../jobfile/text/read-document.ts");
   const read = readDocument(jobFile);
   if (read.kind === "faults" || !isObject(read.value)) return jobFile;
-  const taken = listVariableNames(listOwnVariables(read.value));
-  const env = Object.entries(defaults).flatMap(([name, value]) =>
-    taken.includes(name) ? [] : { name, value, literal: true as const },
-  );
-  return withOptions(jobFile, { env });
+  const listMissing = (job: Entries) => {
+    const taken = listVariableNames(listOwnVariables(job));
+    return Object.entries(defaults).flatMap(([name, value]) =>
+      taken.includes(name) ? [] : { name, value, literal: true as const },
+    );
+  };
+  if (!("components" in read.value)) return withOptions(jobFile, { env: listMissing(read.value) });
+  const { mapDocuments } = await import("../../../jobfile/components/component-documents.ts");
+  const complete = (one: Entries): Entries =>
+    "image" in canonical(one).job || "setup" in one ? one : overlayFile(one, { env: listMissing(one) });
+  return JSON.stringify(mapDocuments(read.value, complete));
 }
 
 function listOwnVariables(job: Entries): readonly Entries[] {

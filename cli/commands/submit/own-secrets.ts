@@ -1,7 +1,7 @@
 import type { Cli } from "../../cli.ts";
 import { withoutReferences } from "../../../jobfile/pipeline.ts";
-import { inComponent } from "../../../model/job/component-path.ts";
-import { secretsIn } from "../../../model/secrets/secret.ts";
+import { componentPath } from "../../../model/job/component-path.ts";
+import { listSecretsByComponent } from "../../../model/secrets/secret.ts";
 import type { Mesh } from "../../client/client.ts";
 import { resolveReferences } from "./references.ts";
 
@@ -31,8 +31,8 @@ export async function ownSecrets(
   // The mesh resolves the names in a pipeline, and refuses what else is not runnable.
   const job = runnablePartOf(withoutReferences(parsed.job));
   const spec = resolve(job);
-  const open = [{ ...spec, name: spec.component?.name }, ...(spec.sidecars ?? [])].flatMap((one) =>
-    secretsIn(one).filter(({ name }) => !parsed.secretValues.has(inComponent(one.name, name))),
+  const open = listSecretsByComponent(spec).filter(
+    ({ name, component }) => !parsed.secretValues.has(componentPath(component, name)),
   );
   const own = open.flatMap((secret) => {
     const value = "kept" in secret && environment[secret.kept];

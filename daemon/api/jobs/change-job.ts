@@ -10,7 +10,8 @@ import type { Admitted, AdmittedChange } from "../../../model/admitted.ts";
 import { defined, given } from "../../../model/defined.ts";
 import { describeFault } from "../../../model/fault.ts";
 import { jobId, type JobId } from "../../../model/ids.ts";
-import { requeueOf, updatedSpec, type JobUpdate } from "../../../model/job/job-change.ts";
+import { withSubmitterFacts } from "../../../model/job/component-specs.ts";
+import { endedDetails, requeueOf, updatedSpec, type JobUpdate } from "../../../model/job/job-change.ts";
 import { listReplacedSecrets } from "../../../model/job/batch-variables.ts";
 import type { JobRecord, JobSpec } from "../../../model/job/job.ts";
 import { listVariableNames } from "../../../model/secrets/hidden-variables.ts";
@@ -25,6 +26,7 @@ import type { Sweep } from "../../../model/job/sweep.ts";
 import { lookUpDefaults, type DefaultsLookup } from "../../../model/pool/pool-rules.ts";
 import { isConfined, type Principal } from "../../../model/users/principal.ts";
 import { listForeign, workspaceOfJob } from "../../../scheduler/admission/workspaces.ts";
+import { listRecords } from "../../../state/components.ts";
 import { findTarget, type Target } from "../../../state/change-target.ts";
 import { checkRequestId, freshStore, resultOf, storeOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
@@ -229,7 +231,15 @@ async function admitRequeue(context: ApiContext, request: Request, by: Principal
   if (job.removed !== undefined)
     throw new CallError(status.FAILED_PRECONDITION, `${refusal}: it was removed; submit it again`);
   const outcome = await new Admitter(context, by).ask((admission) => admission.requeue(job));
-  return { ...requeue, ended: { ...ended, spec: unwrap(outcome, refusal) } };
+  const [, ...others] = await Promise.all(
+    listRecords(store.view(), job).map((one) => loadToRunAgain(store, one)),
+  );
+  const sidecars = others.flatMap((one) => endedDetails(one) ?? []);
+  return {
+    ...requeue,
+    ended: { ...ended, spec: unwrap(outcome, refusal) },
+    ...(sidecars.length > 0 && { sidecars }),
+  };
 }
 
 export function unwrap<Value>(outcome: Outcome<Value>, refusal: string): Admitted<Value> {
@@ -252,8 +262,7 @@ export async function sampleTrials(
     const trial = parsed.trial(index, defaults);
     if (trial.kind !== "faults")
       specs.push({
-        ...updatedSpec(withUploadedData(trial.spec, data), update),
-        ...attached,
+        ...withSubmitterFacts(updatedSpec(withUploadedData(trial.spec, data), update), attached),
         ...defined({ confined, credential }),
       });
     await nextTurn();

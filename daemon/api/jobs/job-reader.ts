@@ -4,6 +4,7 @@ import type { GetMaskedValuesReply } from "../../../proto/gen/gpumesh/v1/GetMask
 import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import type { ReadJobFileRequest__Output } from "../../../proto/gen/gpumesh/v1/ReadJobFileRequest.ts";
 import { jobId, type JobId } from "../../../model/ids.ts";
+import { mainId } from "../../../model/job/components.ts";
 import { memberId } from "../../../model/job/job-array.ts";
 import type { JobRecord, JobSpec, JobSummary } from "../../../model/job/job.ts";
 import { parseJobSpec } from "../../../model/schemas.ts";
@@ -83,7 +84,10 @@ export async function getMaskedValues(context: ApiContext, job: number): Promise
 /** Includes the values of the jobs whose files it has got. Throws a CallError if one is lost. */
 export async function loadMaskedValues(store: Store, id: number): Promise<MaskedValues> {
   const all: MaskedValues[] = [];
-  const ids = new Set([jobId(id)]);
+  const asked = store.view().job(jobId(id));
+  // The main component has the secrets of all.
+  const whole = asked ? mainId(asked) : jobId(id);
+  const ids = new Set([whole]);
   for (const next of ids) {
     const found = findJobOrTask(store.view(), next);
     if (found === undefined || found.removed !== undefined) continue;
@@ -98,7 +102,7 @@ export async function loadMaskedValues(store: Store, id: number): Promise<Masked
     // Another user's files have come without that user's secrets.
     for (const input of inputsFrom)
       if (findJobOrTask(store.view(), input)?.submittedBy === job.submittedBy) ids.add(input);
-    if (next !== id) continue;
+    if (next !== whole) continue;
     // One task or trial stands for all, whose secrets it has.
     const sources = listSources(store.view(), job)
       .map((source) => source.job)

@@ -2,7 +2,7 @@ import { status } from "@grpc/grpc-js";
 import { LIST_ENTRIES_MAX } from "../../../jobfile/limits.ts";
 import { text } from "../../../jobfile/schema/schema-parts.ts";
 import type { Fault } from "../../../model/fault.ts";
-import { inComponent } from "../../../model/job/component-path.ts";
+import { componentPath } from "../../../model/job/component-path.ts";
 import { listComponents } from "../../../model/job/components.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
 import { hideVariables, isCredential } from "../../../model/secrets/hidden-variables.ts";
@@ -20,7 +20,7 @@ export const secretValueSchema = text("a value");
  * secrets. Throws a CallError while the mesh is being created.
  *
  * @param inFile the values in the job file, see `secretValuesOf`
- * @param ofUser the submitting user's own secrets, by name or `inComponent`; they take precedence over those of the mesh
+ * @param ofUser the submitting user's own secrets, by name or by `componentPath`; they take precedence over those of the mesh
  * @param owner the id of the request that submits the job
  */
 export function withSecrets(
@@ -33,7 +33,7 @@ export function withSecrets(
   const faults: Fault[] = [];
   const sealed = withValues(spec, (secret, component) => {
     const { name } = secret;
-    const own = (one: string): string => inComponent(component, one);
+    const own = (one: string): string => componentPath(component, one);
     // A volume may take one of the job's own secrets.
     const given =
       "kept" in secret

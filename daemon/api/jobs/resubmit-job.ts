@@ -6,12 +6,15 @@ import type { ResumeJobRequest__Output } from "../../../proto/gen/gpumesh/v1/Res
 import type { SubmitJobReply } from "../../../proto/gen/gpumesh/v1/SubmitJobReply.ts";
 import { warnNewJobOfStop } from "../../../scheduler/explain/planned-stops.ts";
 import { warnOfKeptCounts } from "../../../jobfile/change-rules.ts";
-import { changeSpec, type ChangedSpec, type SpecChange } from "../../../jobfile/change-spec.ts";
+import type { ChangedSpec, SpecChange } from "../../../jobfile/change-spec.ts";
+import { changeComponents } from "../../../jobfile/components/change-components.ts";
 import { listChangedVariables, SettingError } from "../../../jobfile/settings.ts";
 import { findDataSet } from "../../../model/data/data-set.ts";
 import { text } from "../../../jobfile/schema/schema-parts.ts";
 import { adviseResume, formatJobNumber } from "../../../model/job/advised-commands.ts";
 import { specBy } from "../../../model/job/alternatives.ts";
+import { separateComponents } from "../../../model/job/component-specs.ts";
+import { listComponents } from "../../../model/job/components.ts";
 import { defined } from "../../../model/defined.ts";
 import { isResubmittable } from "../../../model/job/sweep.ts";
 import { indexesOf, indexSet } from "../../../model/index-set.ts";
@@ -43,6 +46,7 @@ import { checkFailureLimit, checkTakesItems } from "./map-items.ts";
 import { warnOfSeparateFolders } from "../../../scheduler/admission/sharing.ts";
 import { joinWarnings } from "./warnings.ts";
 import { queue } from "./submit-calls.ts";
+import { whyNotWhole } from "../../../state/components.ts";
 import { openDependencies } from "../../../state/dependencies.ts";
 import { followReruns, isMeetable, type Unmet } from "../../../state/reruns.ts";
 import { isFrozen } from "../../../migration/frozen.ts";
@@ -153,7 +157,7 @@ async function rerun(
   const {
     earlier,
     array,
-    secretNames = namesOfSecrets(earlier.spec),
+    secretNames = listComponents(earlier.spec).flatMap(namesOfSecrets),
   } = await findOriginal(store, jobId, failed === true, change);
   if (resume && array !== null) throw refuseResumeOfTasks(store, jobId);
   const hasNewArgs = resumeArgs !== "" && resumeArgs !== earlier.spec.resumeArgs;
@@ -161,8 +165,10 @@ async function rerun(
   const why = whyPrivate(store, earlier, user) ?? (isChanged ? whyUnchangeable(store, earlier, user) : null);
   if (why !== null) throw refusal(jobId, why, status.PERMISSION_DENIED);
   if (resume) await checkMayResume(store, earlier, user);
-  const expired = describeExpiredUpload(store.view(), earlier, context.now());
-  if (expired !== null) throw refusal(jobId, `is past its retention period: ${expired}`);
+  const [expired] = separateComponents(earlier.spec).flatMap(
+    (spec) => describeExpiredUpload(store.view(), { ...earlier, spec }, context.now()) ?? [],
+  );
+  if (expired !== undefined) throw refusal(jobId, `is past its retention period: ${expired}`);
   const same = locatedSpec(
     store.view(),
     standalone(store.view(), reseal(store, withAddedExport(store, earlier, user), requestId), array),
@@ -203,7 +209,7 @@ async function rerun(
 
 export async function applyChange(spec: JobSpec, change: SpecChange | undefined): Promise<ChangedSpec> {
   if (change === undefined) return { kind: "job", spec };
-  const changed = await inTurns(changeSpec(spec, change)).catch((error: unknown) => {
+  const changed = await inTurns(changeComponents(spec, change)).catch((error: unknown) => {
     throw error instanceof SettingError ? new CallError(status.INVALID_ARGUMENT, error.message) : error;
   });
   if (changed.kind === "job" && spec.items !== undefined) checkTakesItems(changed.spec);
@@ -249,6 +255,8 @@ async function findOriginal(
     const original = toArray(view, { ...found, spec: { ...found.spec, ...variables, ...chain } }, failed);
     return { ...original, ...defined({ secretNames }) };
   }
+  const ofSidecar = whyNotWhole(found);
+  if (ofSidecar !== null) throw new CallError(status.FAILED_PRECONDITION, ofSidecar);
   if (onlyFailed)
     throw new CallError(status.FAILED_PRECONDITION, `job ${id} is not an array; leave out --failed`);
   const { member } = found.spec;
@@ -328,7 +336,8 @@ function toArray(view: StateView, array: JobArray, tasks: readonly JobSummary[])
 function whyPrivate(store: Store, { spec, submittedBy }: Earlier, user: Principal): string | null {
   if (submittedBy === user.name) return null;
   if (hasOwnSecrets(spec)) return `has secrets of ${submittedBy}`;
-  if (spec.uploadedEnvironment !== undefined) return `runs in an environment that ${submittedBy} uploaded`;
+  if (listComponents(spec).some((one) => one.uploadedEnvironment !== undefined))
+    return `runs in an environment that ${submittedBy} uploaded`;
   const { mesh } = store.view();
   const isPrivate = mesh?.userIsolation === true && isConfined(user);
   const folder = spec.data?.find(({ upload }) => upload);
@@ -356,7 +365,9 @@ export function whyUnchangeable(
 }
 
 function hasOwnSecrets(spec: JobSpec): boolean {
-  return secretsIn(spec).some((secret) => !("kept" in secret)) || spec.environment.some(isCredential);
+  return listComponents(spec).some(
+    (one) => secretsIn(one).some((secret) => !("kept" in secret)) || one.environment.some(isCredential),
+  );
 }
 
 /** The job by its preferred alternative, with no tie to other jobs except its inputs and the dependencies that are not met. */

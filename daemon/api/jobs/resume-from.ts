@@ -4,6 +4,7 @@ import { warnOfMissingKey, warnOfVariable } from "../../../model/job/bucket-advi
 import { bucketUrl } from "../../../model/job/export.ts";
 import type { JobRecord, JobSpec } from "../../../model/job/job.ts";
 import type { Principal } from "../../../model/users/principal.ts";
+import { whyNotWhole } from "../../../state/components.ts";
 import { listExporters } from "../../../state/files/exports.ts";
 import { orderBucketTask } from "../../orders/bucket-order.ts";
 import { CallError } from "../../mesh/call-error.ts";
@@ -30,6 +31,8 @@ export async function resolveResumeFrom(
       status.NOT_FOUND,
       `resumeFrom: job ${resumes.job} does not exist, or is an array or a sweep`,
     );
+  const ofSidecar = whyNotWhole(found);
+  if (ofSidecar !== null) throw new CallError(status.FAILED_PRECONDITION, `resumeFrom: ${ofSidecar}`);
   if (isArray)
     throw new CallError(
       status.INVALID_ARGUMENT,

@@ -5,7 +5,7 @@ import { describeFault } from "../../../model/fault.ts";
 import type { JobSummary } from "../../../model/job/job.ts";
 import { storedContents } from "../../../model/job/retention.ts";
 import { hasTrialsLeft, sweepUploads, type Sweep } from "../../../model/job/sweep.ts";
-import { secretsIn } from "../../../model/secrets/secret.ts";
+import { listSecretsByComponent } from "../../../model/secrets/secret.ts";
 import type { Principal } from "../../../model/users/principal.ts";
 import { describeExpiredUpload } from "../../../state/artifacts/retention.ts";
 import { storeOf, type ApiContext } from "../api-context.ts";
@@ -54,7 +54,7 @@ export function sweepSecrets(
   const spec = withSecrets(context, first.spec, credentials, own, requestId);
   if ("length" in spec) throw new CallError(status.INVALID_ARGUMENT, spec.map(describeFault).join("; "));
   checkSecrets(context, spec);
-  const sealed = secretsIn(spec).filter((secret) => "sealed" in secret);
+  const sealed = listSecretsByComponent(spec).filter((secret) => "sealed" in secret);
   return sealed.length > 0 ? sealed : undefined;
 }
 

@@ -141,7 +141,8 @@ export async function noteEnvironment(
   // The job is queued, so the command must not fail for the sake of a note.
   const job = await mesh.job(jobId).catch(() => null);
   if (job === null) return;
-  if ("pythonEnvironment" in (JSON.parse(job.specJson) as JobSpec))
+  const spec = JSON.parse(job.specJson) as JobSpec;
+  if ([spec, ...(spec.sidecars ?? [])].some((one) => "pythonEnvironment" in one))
     note(cli, `the job uses ${describe(sent)}`);
 }
 
