@@ -30,6 +30,7 @@ export function listLiveRecords(view: View, job: JobRecord): readonly JobRecord[
 
 /** The components that may start now. Once all are prepared, these are the servers. Once those are ready, all others follow. */
 export function listStartable(view: View, job: JobRecord): readonly JobRecord[] {
+  if (job.spec.component === undefined) return isPrepared(job) ? [job] : [];
   const [starting = [], begun = []] = ["starting", "running"].map((kind) =>
     listLiveRecords(view, job).filter(({ state }) => state.kind === kind),
   );

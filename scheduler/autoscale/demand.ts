@@ -14,12 +14,12 @@ import { nodeId, type JobId, type NodeId, type PoolId } from "../../model/ids.ts
 import { activeAttempt, type JobRecord, type JobSpec } from "../../model/job/job.ts";
 import { Draft } from "../placement/draft.ts";
 import { firstObjection, isOpenTo } from "../placement/filters.ts";
-import { countNodes, findPlacement } from "../placement/gang.ts";
+import { countNodes, findPlacement, type Placement } from "../placement/gang.ts";
 import { keepFree } from "../placement/job-reservation.ts";
 import { movingJobs } from "../preempt/move-up.ts";
-import { QuotaHeadroom, gpusOf } from "../queue/quota-headroom.ts";
+import { QuotaHeadroom } from "../queue/quota-headroom.ts";
 import { Queue } from "../queue/order.ts";
-import { expectedNode, isOnItsWay, machineHeadroom } from "../../state/cloud/expected-node.ts";
+import { expectedNode, isOnItsWay, machineHeadroom, possibleNodes } from "../../state/cloud/expected-node.ts";
 import { lagsAt } from "../../state/fair-share.ts";
 import { allBranches } from "../../state/indexes/order-index.ts";
 import { backoffUntil } from "../../state/interruption.ts";
@@ -28,6 +28,19 @@ import { accessIn } from "../../state/reservation.ts";
 import type { PlanView } from "../../state/planning/what-if.ts";
 import { listHeldNodes, type HeldNodes } from "../../state/held-nodes.ts";
 import { mayFitNewMachine } from "../../model/job/disk-shortage.ts";
+import {
+  listAllParts,
+  listPlanned,
+  listTakings,
+  placeJob,
+  sortHardestFirst,
+  splitReservation,
+  type Reserved,
+} from "../placement/components.ts";
+import { listLiveRecords } from "../../state/components.ts";
+import { isSidecar, listComponents } from "../../model/job/components.ts";
+import { isInShortage } from "./shortage.ts";
+import { couldEverFit } from "../placement/oversized-jobs.ts";
 
 /** What the waiting jobs would start on. */
 export interface Demand {
@@ -65,35 +78,38 @@ export function demandOf(view: PlanView, now: number): Demand {
 
   const place = (job: JobRecord): boolean => {
     const { spec } = job;
-    if (!quotaHeadroom.permits(job)) return false;
-    if (spec.nodeCount > 1) withGangs.add(spec.pool);
+    if (!quotaHeadroom.permitsAll(job, listTakings(view, job))) return false;
+    if (spec.nodeCount > 1 || spec.sidecars) for (const { pool } of listComponents(spec)) withGangs.add(pool);
     const checkpoint = draft.checkpoint();
     const attempt = nextAttempt(view, job);
-    const placement = findPlacement(draft, job, attempt, quotaHeadroom.forPlacing(job));
+    const placement = placeJob(view, draft, job, attempt, quotaHeadroom.forPlacing(job));
     if (placement.kind === "waits") return growth.complete(job, placement.fits, () => place(job));
-    const gpus = gpusOf(placement.parts);
-    if (!quotaHeadroom.permits(job, gpus)) {
+    const takings = listTakings(view, job, placement);
+    if (!quotaHeadroom.permitsAll(job, takings)) {
       draft.rollback(checkpoint);
       return false;
     }
-    quotaHeadroom.take(job, gpus);
-    for (const { node } of placement.parts) needed.set(node, job.id);
-    if (placement.parts.some(({ node }) => isExpected(node))) awaiting.add(job.id);
+    for (const taking of takings) quotaHeadroom.take(taking.job, taking.gpus);
+    const nodes = listAllParts(placement).map(({ node }) => node);
+    for (const node of spec.sidecars ? growth.keepScarceFirst(nodes) : nodes) needed.set(node, job.id);
+    if (nodes.some(isExpected)) awaiting.add(job.id);
     return true;
   };
 
   // A gang that leaves its nodes needs others in a moment, so their boot overlaps its grace period.
   for (const job of movingJobs(view)) {
-    if (job.held !== undefined) continue;
-    const parts = activeAttempt(job)?.parts ?? [];
-    for (const { node } of parts) draft.release(node, job.id);
-    quotaHeadroom.giveBack(job, parts.flatMap(({ gpus }) => gpus).length);
+    if (job.held !== undefined || isSidecar(job)) continue;
+    for (const one of listLiveRecords(view, job)) {
+      const parts = activeAttempt(one)?.parts ?? [];
+      for (const { node } of parts) draft.release(node, one.id);
+      quotaHeadroom.giveBack(one, parts.flatMap(({ gpus }) => gpus).length);
+    }
     place(job);
   }
 
   const held = new Map(listHeldNodes(view, now).map((one) => [one.job.id, one]));
   const keep = ({ job, parts }: HeldNodes): void => {
-    keepFree(draft, job, parts);
+    for (const one of splitReservation(view, job, parts)) keepFree(draft, one.job, one.parts);
     for (const { node } of parts) needed.set(node, job.id);
   };
   held.forEach(keep);
@@ -101,8 +117,13 @@ export function demandOf(view: PlanView, now: number): Demand {
   const queue = new Queue(allBranches(view.indexedQueue()), lagsAt(view, now), accessIn(view));
   for (let job = queue.next(); job !== null; job = queue.next()) {
     const own = held.get(job.id);
-    if (backoffUntil(job, now) !== null || (own !== undefined && areOpen(draft, own))) continue;
-    for (const { node } of own?.parts ?? []) draft.release(node, job.id);
+    const reserved = own === undefined ? [] : splitReservation(view, job, own.parts);
+    if (
+      backoffUntil(job, now) !== null ||
+      (own !== undefined && reserved.every((one) => areOpen(draft, one)))
+    )
+      continue;
+    for (const { node, sidecar = job.id } of own?.parts ?? []) draft.release(node, sidecar);
     if (alternativesOf(job).some(place)) continue;
     if (own !== undefined) keep(own);
     queue.refuse();
@@ -115,7 +136,7 @@ export function demandOf(view: PlanView, now: number): Demand {
 }
 
 /** A reservation outlasts the loss or the drain of its nodes. Its job then needs others. */
-function areOpen(draft: Draft, { job, parts }: HeldNodes): boolean {
+function areOpen(draft: Draft, { job, parts }: Reserved): boolean {
   return parts.every(({ node }) => {
     const traits = draft.node(node)?.traits;
     return traits !== undefined && isOpenTo(traits, job);
@@ -138,6 +159,17 @@ function mayOrder(job: JobRecord, now: number): boolean {
   const waitMs = (ordersFrom(job) ?? 0) - now;
   // A longer wait comes from a clock that was set back.
   return mayFitNewMachine(job) && (waitMs <= 0 || waitMs > ORDER_AFTER_OUTAGE_MS);
+}
+
+/** Whether the job would fit once its pool has more machines, which are on their way or may be ordered now. */
+export function couldRent(view: PlanView, job: JobRecord, now: number): boolean {
+  const plan = view.cloud.plans.get(job.spec.pool);
+  if (plan === undefined || possibleNodes(plan, view).length === 0) return false;
+  const mayAsk = (chosen: ChosenPlan): boolean =>
+    [true, false].some(
+      (spot) => isOpen(chosen, spot, now) && (spot ? chosen.spot : chosen.dedicated).most > 0,
+    );
+  return rankChoices(plan, now).some(mayAsk) && couldEverFit(view, [job]);
 }
 
 /** Whether the mesh may ask for so many such machines of the pool now. */
@@ -172,7 +204,7 @@ class Growth {
   readonly #view: PlanView;
   readonly #draft: Draft;
   readonly #now: number;
-  readonly #headroom = new Map<PoolId, { dedicated: number; spot: number }>();
+  #headroom = new Map<PoolId, { dedicated: number; spot: number }>();
   #isGrowing = false;
 
   constructor(view: PlanView, draft: Draft, now: number) {
@@ -184,6 +216,7 @@ class Growth {
   /** Adds the machines that the gang lacks, first in the choice that has most of it. @param fits nodes that it has */
   complete(job: JobRecord, fits: number, helps: () => boolean): boolean {
     const { spec } = job;
+    if (spec.sidecars !== undefined) return this.#completeComponents(job, helps);
     const plan = this.#view.cloud.plans.get(spec.pool);
     if (this.#isGrowing || plan === undefined || !mayOrder(job, this.#now)) return false;
     const countIn = ({ name }: Choice): number =>
@@ -198,6 +231,66 @@ class Growth {
       .some(({ chosen, lacks }) => lacks > 0 && this.#grow(chosen, lacks, spec, helps));
   }
 
+  /**
+   * Of the nodes of a job with components, those that it needs now. While a provider is short of its machines, it needs only
+   * these. Else the machines of other pools would be ordered and kept for each vain try.
+   */
+  keepScarceFirst(nodes: readonly NodeId[]): readonly NodeId[] {
+    const { plans, machines } = this.#view.cloud;
+    const findOrder = (name: NodeId): Order | undefined =>
+      machines.get(name) ?? this.asked.find((one) => one.name === name);
+    const scarcePools = nodes.flatMap((name) => {
+      const order = (machines.get(name)?.state.kind ?? "asked") === "asked" ? findOrder(name) : undefined;
+      const plan = order && plans.get(order.pool);
+      return plan && isInShortage(plan, order, this.#now) ? plan.pool : [];
+    });
+    return scarcePools.length === 0
+      ? nodes
+      : nodes.filter((name) => scarcePools.some((pool) => pool === findOrder(name)?.pool));
+  }
+
+  /** Adds machines for one component after another, each in its own pool, and takes all back unless the whole job fits. */
+  #completeComponents(job: JobRecord, helps: () => boolean): boolean {
+    if (this.#isGrowing) return false;
+    const components = sortHardestFirst(listPlanned(this.#view, job));
+    const [before, headroom] = [this.asked.length, new Map(this.#headroom)];
+    const partCount = components.reduce((sum, { spec }) => sum + spec.nodeCount, 0);
+    while (this.asked.length - before < partCount && this.#growForFirstWaiting(components))
+      if (this.#withoutGrowth(helps)) return true;
+    this.#takeBack(before);
+    this.#headroom = headroom;
+    return false;
+  }
+
+  #growForFirstWaiting(components: readonly JobRecord[]): boolean {
+    const checkpoint = this.#draft.checkpoint();
+    const place = (one: JobRecord): Placement => findPlacement(this.#draft, one);
+    let hasGrown = false;
+    for (const one of components) {
+      const placement = place(one);
+      if (placement.kind === "placed") continue;
+      // Fewer machines than this component lacks may do, if all are packed otherwise.
+      hasGrown =
+        this.complete(one, placement.fits, () => place(one).kind === "placed") ||
+        this.complete(one, one.spec.nodeCount - 1, () => true);
+      break;
+    }
+    this.#draft.rollback(checkpoint);
+    return hasGrown;
+  }
+
+  #withoutGrowth(helps: () => boolean): boolean {
+    this.#isGrowing = true;
+    const isEnough = helps();
+    this.#isGrowing = false;
+    return isEnough;
+  }
+
+  /** @param count how many of `asked` stay */
+  #takeBack(count: number): void {
+    for (const { name } of this.asked.splice(count)) this.#draft.remove(name);
+  }
+
   /** Adds so many machines, and takes them back if that does not help. */
   #grow(plan: ChosenPlan, count: number, { pool, spot }: JobSpec, helps: () => boolean): boolean {
     const headroom = this.#headroom.get(pool) ?? machineHeadroom(plan, this.#view);
@@ -208,15 +301,13 @@ class Growth {
     if (count - spots > dedicated) return false;
     const before = this.asked.length;
     for (let nth = 0; nth < count; nth += 1) this.#add(plan, nth < spots);
-    this.#isGrowing = true;
-    const isEnough = helps();
-    this.#isGrowing = false;
+    const isEnough = this.#withoutGrowth(helps);
     if (isEnough)
       this.#headroom.set(pool, {
         dedicated: headroom.dedicated - (count - spots),
         spot: headroom.spot - spots,
       });
-    else for (const { name } of this.asked.splice(before)) this.#draft.remove(name);
+    else this.#takeBack(before);
     return isEnough;
   }
 

@@ -8,6 +8,7 @@ import { autoscale } from "./autoscale.ts";
 import { demandOf, type Demand } from "./demand.ts";
 import { decideFates, type Decision } from "./fate.ts";
 import { describeFate } from "./stays.ts";
+import { listComponents } from "../../model/job/components.ts";
 
 /**
  * What `autoscale` does for the pool now, and what it leaves as it is, each with the reason. Null if the mesh makes no
@@ -68,7 +69,7 @@ function unservedIn(view: PlanView, pool: PoolId, { needed }: Demand): readonly 
   const served = new Set(needed.values());
   return Iterator.from(view.jobClasses())
     .flatMap((line) => line.jobs())
-    .filter(({ id, spec }) => spec.pool === pool && !served.has(id))
+    .filter(({ id, spec }) => listComponents(spec).some((one) => one.pool === pool) && !served.has(id))
     .map(({ id }) => id)
     .take(UNSERVED_MAX)
     .toArray();

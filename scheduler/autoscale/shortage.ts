@@ -3,7 +3,7 @@ import { planFor, recentTrouble } from "../../model/pool/choice.ts";
 import type { Machine } from "../../model/pool/machine.ts";
 import type { PoolPlan, Trouble } from "../../model/pool/pool-plan.ts";
 import type { PlanView } from "../../state/planning/what-if.ts";
-import type { Demand } from "./demand.ts";
+import type { PoolId } from "../../model/ids.ts";
 
 /** Only a first passing failure is worth waiting out. */
 function isPersistent(trouble: Trouble | undefined): boolean {
@@ -11,7 +11,7 @@ function isPersistent(trouble: Trouble | undefined): boolean {
 }
 
 /** Whether the provider refuses further machines like this one. */
-export function isInShortage(plan: PoolPlan, { choice }: Machine, now: number): boolean {
+export function isInShortage(plan: PoolPlan, { choice }: Pick<Machine, "choice">, now: number): boolean {
   const trouble = recentTrouble(planFor(plan, choice), now);
   return trouble?.at !== undefined && isPersistent(trouble);
 }
@@ -34,7 +34,7 @@ export function idleLimitSeconds(
   view: PlanView,
   plan: PoolPlan,
   machine: Machine,
-  { withGangs }: Demand,
+  { withGangs }: { readonly withGangs: ReadonlySet<PoolId> },
   now: number,
 ): number {
   const { gangWaitSeconds = 0, idleSeconds, pool } = plan;

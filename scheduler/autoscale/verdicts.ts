@@ -104,6 +104,8 @@ export function unservedJob(
     return null;
   // An update may have moved the job to another pool.
   if (!(job.spec.alternatives ?? [job.spec]).some((way) => way.pool === pool)) return null;
+  // The cause may lie in the pool of another component.
+  if (job.spec.sidecars?.some((one) => one.pool !== pool)) return null;
   // A machine whose container engine does not answer has not served the job.
   const wasServed = job.history.some((past) => past.placedAt >= askedAt && outageOf(past)?.of !== "engine");
   return wasServed ? null : job.id;

@@ -8,12 +8,18 @@ import type { JobSpec } from "../../model/job/job.ts";
 import { isBatchScript } from "../../model/job/batch-script.ts";
 import { listNeededTools } from "../../model/job/needed-tools.ts";
 import { SHARED_KIND } from "../../model/job/volume.ts";
-import { describeHolder, gpusRequestedBy, quotasOf, type Asker } from "../../model/queueing/quota.ts";
+import {
+  describeHolder,
+  gpusRequestedBy,
+  quotasOf,
+  type Asker,
+  sumByQuota,
+} from "../../model/queueing/quota.ts";
 import { emptyNode } from "../placement/draft.ts";
 import { environment } from "../placement/filters/environment.ts";
 import { kind } from "../placement/filters/kind.ts";
 import { shape } from "../placement/filters/shape.ts";
-import { memoryRequestedBy } from "../../state/capacity.ts";
+import { memoryRequestedBy, demandOn } from "../../state/capacity.ts";
 import { possibleNodes } from "../../state/cloud/expected-node.ts";
 import { brokenDependency } from "../../state/dependencies.ts";
 import { byDomain } from "../../state/nodes/domains.ts";
@@ -21,7 +27,12 @@ import { describeRequestedKind, hasKind } from "../../state/nodes/node-kind.ts";
 import type { StateView } from "../../state/state-view.ts";
 import type { Traits, FreeCapacity } from "../../state/planning/free-capacity.ts";
 import { Visibility } from "../../state/visibility.ts";
-import { count, describeShape } from "./demand.ts";
+import { count, describeShape, describeDemand } from "./demand.ts";
+import { listComponents, splitComponents } from "../../model/job/components.ts";
+import { sortHardestFirst } from "../placement/components.ts";
+import { packComponents } from "../placement/packing.ts";
+import { jobId, type PoolId } from "../../model/ids.ts";
+import { pool as inPool } from "../placement/filters/pool.ts";
 
 /** A fault names at most this many pools; the rest are left out. */
 const POOLS_LISTED_MAX = 10;
@@ -42,12 +53,13 @@ export function feasibility(view: StateView, spec: JobSpec, submittedBy = ""): F
     const found = `an invalid dependency (${broken})`;
     return [{ path: "after", found, allowed: "existing jobs that can still end that way" }];
   }
-  const pools = new Set((spec.alternatives ?? [spec]).map(({ pool }) => pool));
+  const pools = new Set((spec.alternatives ?? listComponents(spec)).map(({ pool }) => pool));
   const plans = [...pools].flatMap((pool) => view.cloud.plans.get(pool) ?? []);
   const registered = [
     ...view.nodes.values().filter((node) => node.facts !== null),
     ...plans.flatMap((plan) => possibleNodes(plan, view)),
   ].map(emptyNode);
+  if (spec.sidecars !== undefined) return faultsOfComponents(view, { spec, submittedBy }, registered);
   const faults: Fault[] = [];
   for (const number of (spec.alternatives ?? [spec]).keys()) {
     const found = faultsOf(view, { spec: specBy(spec, number), submittedBy }, registered);
@@ -59,6 +71,60 @@ export function feasibility(view: StateView, spec: JobSpec, submittedBy = ""): F
     faults.push(...found.map((fault) => ({ ...fault, path: `${place}${fault.path}` })));
   }
   return faults;
+}
+
+/** The faults of each component alone, or else of all together. */
+function faultsOfComponents(view: StateView, whole: Asker, registered: readonly FreeCapacity[]): Fault[] {
+  const components = splitComponents(whole.spec, jobId(1)).map((spec, nth) => ({
+    ...whole,
+    id: jobId(1 + nth),
+    spec,
+  }));
+  const alone = components.flatMap((one) =>
+    faultsOf(view, one, registered).map((fault) => ({
+      ...fault,
+      path: `components.${one.spec.component?.name}.${fault.path}`,
+    })),
+  );
+  if (alone.length > 0) return alone;
+  const sorted = sortHardestFirst(components);
+  const takes = (node: Traits, one: Asker): boolean =>
+    [inPool, kind, environment, shape].every((filter) => filter.check(node, one));
+  const packed = packComponents(sorted, registered, takes);
+  if (packed === null) {
+    const found = components
+      .map(({ spec }) => `${spec.component?.name} needs ${describeDemand(spec)}`)
+      .join(", ");
+    const sizes = [...new Set(components.map(({ spec }) => spec.pool))].map((name) =>
+      describePoolSize(view, name, registered),
+    );
+    return [
+      {
+        path: "components",
+        found,
+        allowed: `components that fit at the same time: ${sizes.join(", ")}; give one of them less, or another pool`,
+      },
+    ];
+  }
+  const takings = sorted.map((job, nth) => ({
+    job,
+    gpus: (packed[nth] ?? []).reduce((sum, { record }) => sum + demandOn(job.spec.shape, record).gpus, 0),
+  }));
+  return [...sumByQuota(view.quotas, takings)].flatMap(([quota, thousandths]) => {
+    const gpus = thousandths / WHOLE_GPU;
+    const allowed = `at most ${quota.gpus}: the quota of ${describeHolder(quota)} in pool ${quota.pool}`;
+    return gpus > (quota.gpus ?? Infinity)
+      ? { path: "components", found: `${count(gpus, "GPU")} together`, allowed }
+      : [];
+  });
+}
+
+function describePoolSize({ cloud }: StateView, name: PoolId, registered: readonly FreeCapacity[]): string {
+  const nodes = registered.filter(({ traits }) => traits.pool === name);
+  const [gpus = 0, slots = 0] = [GPUS, SLOTS].map(({ of }) =>
+    nodes.reduce((sum, { traits }) => sum + of(traits), 0),
+  );
+  return `pool ${name} ${cloud.plans.has(name) ? "may have" : "has"} ${count(nodes.length, "node")} with ${GPUS.name(gpus)} and ${SLOTS.name(slots)} in all`;
 }
 
 /** The faults of the alternative that the spec goes by. */

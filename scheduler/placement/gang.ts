@@ -8,7 +8,7 @@ import { areTogether, byDomain } from "../../state/nodes/domains.ts";
 import type { NodeGroup } from "../../state/indexes/node-index.ts";
 import { findStopFor } from "../../state/nodes/planned-stops.ts";
 import { blamedNodes } from "../../state/nodes/suspicion.ts";
-import type { FreeCapacity } from "../../state/planning/free-capacity.ts";
+import type { FreeCapacity, Traits } from "../../state/planning/free-capacity.ts";
 import { chooseFor } from "./choose-gpus.ts";
 import type { Draft } from "./draft.ts";
 import { firstObjection } from "./filters.ts";
@@ -16,8 +16,14 @@ import { nodesWithFiles, orderGang, spotLast, wholeHolders } from "./near-checkp
 import { rendezvousPort } from "./rendezvous-port.ts";
 import { orderFor, type GroupOrder } from "./scores.ts";
 
+export interface PlacedParts {
+  readonly parts: readonly PlannedPart[];
+  readonly rendezvousPort: number;
+}
+
 export type Placement =
-  | { readonly kind: "placed"; readonly parts: readonly PlannedPart[]; readonly rendezvousPort: number }
+  /** `sidecars` is only in a placement of components. */
+  | (PlacedParts & { readonly kind: "placed"; readonly sidecars?: readonly PlacedParts[] })
   /** `fits` nodes would take a part of the job now. */
   | { readonly kind: "waits"; readonly fits: number };
 
@@ -33,15 +39,19 @@ export type Placement =
  * Nodes are evaluated by groups, so the cost grows with the differences between nodes and not with their number.
  *
  * @param mayTake whether the job may have this many GPUs. It matters for whole nodes, which may differ in their GPUs.
+ * @param isNear the only nodes that it may take; absent for all
  */
 export function findPlacement(
   draft: Draft,
   job: JobRecord,
   attempt = job.attempts + 1,
   mayTake: (spec: JobSpec, gpus: number) => boolean = () => true,
+  isNear?: (node: Traits) => boolean,
 ): Placement {
   const { spec } = job;
-  const groups = [...draft.groups(job)].filter(({ traits }) => firstObjection(traits, job) === null);
+  const groups = [...draft.groups(job)].filter(
+    ({ traits }) => firstObjection(traits, job) === null && isNear?.(traits) !== false,
+  );
   const allowed = byDomain(groups, spec.sameLabel);
   const fits = Math.max(0, ...allowed.map(countNodes));
   if (fits < spec.nodeCount) return { kind: "waits", fits };
@@ -216,7 +226,12 @@ function best(groups: readonly NodeGroup[], order: GroupOrder): NodeGroup {
 }
 
 /** Places the gang on these nodes, which are sorted by name and all have capacity for one part. */
-function placeOn(draft: Draft, job: JobRecord, attempt: number, nodes: readonly FreeCapacity[]): Placement {
+export function placeOn(
+  draft: Draft,
+  job: JobRecord,
+  attempt: number,
+  nodes: readonly FreeCapacity[],
+): Placement {
   const { id, spec } = job;
   const chosen = orderGang(draft, job, nodes);
   const [head] = chosen;
@@ -274,7 +289,7 @@ function firstNodes(
   return chosen.toSorted((a, b) => (a.record.id < b.record.id ? -1 : 1));
 }
 
-function partOn(node: FreeCapacity, { shape }: JobSpec): PlannedPart {
+export function partOn(node: FreeCapacity, { shape }: JobSpec): PlannedPart {
   const { record } = node;
   const { gpus, slots } = demandOn(shape, record);
   return {

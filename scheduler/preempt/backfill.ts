@@ -4,7 +4,7 @@ import { findReservation } from "../../model/job/job-reservation.ts";
 import type { JobRecord } from "../../model/job/job.ts";
 import type { JobAttempt } from "../../model/job/preemption.ts";
 import { ownerOf } from "../../model/queueing/need.ts";
-import { findPlacement, type Placement } from "../placement/gang.ts";
+import type { Placement } from "../placement/gang.ts";
 import { isLessUrgent } from "../../state/preemption.ts";
 import { isResumable, mayBackfill } from "../../state/protection.ts";
 import { lendsUntil } from "../../state/queue-order.ts";
@@ -14,6 +14,8 @@ import type { Planning } from "./planning.ts";
 import type { Lender, ReservationLedger } from "./reservation-ledger.ts";
 import { outranksRunningJob, type SearchRule } from "./victim-rules.ts";
 import { hasMissedStart } from "../../model/job/vain-preemptions.ts";
+import { listAllParts, placeJob } from "../placement/components.ts";
+import { mainId } from "../../model/job/components.ts";
 
 /** With `backfills`, the job is preempted when one of those jobs can start. */
 export type BackfillPlacement = Placement & Pick<PlaceGang, "backfills" | "isOnReturn">;
@@ -55,7 +57,7 @@ export class Backfill {
     const all = this.#listLenders(job, ...SAFE_TERMS, "preemptible");
     const placement = this.#placeOn(all, job, attempt);
     if (placement.kind === "waits") return placement;
-    return { ...placement, backfills: this.#listPreempting(job, preempting, placement.parts) };
+    return { ...placement, backfills: this.#listPreempting(job, preempting, listAllParts(placement)) };
   }
 
   /** The lenders on whose reservations the job may preempt others by this rule. */
@@ -122,7 +124,7 @@ export class Backfill {
     const limitMs = (job.spec.maxRunSeconds ?? Infinity) * 1_000;
     if (lender.kind === "return") {
       if (isLessUrgent(lender.job, job)) return "moreUrgent";
-      if (hasMissedStart(job)) return null;
+      if (hasMissedStart(job) || job.spec.component !== undefined) return null;
       if (now + limitMs <= lender.freeAt + RETURN_SLACK_MS) return "endsInTime";
       // For a long job, less than an hour of work is not worth another stop.
       return limitMs === Infinity && now < lender.freeAt && isShort(view, job, now) ? "preemptible" : null;
@@ -137,9 +139,9 @@ export class Backfill {
 
   #placeOn(lenders: readonly Lender[], job: JobRecord, attempt: number): BackfillPlacement {
     if (lenders.length === 0) return { kind: "waits", fits: 0 };
-    const { draft, quotaHeadroom } = this.#plan;
+    const { view, draft, quotaHeadroom } = this.#plan;
     const placement = this.#ledger.lend(lenders, () =>
-      findPlacement(draft, job, attempt, quotaHeadroom.forPlacing(job)),
+      placeJob(view, draft, job, attempt, quotaHeadroom.forPlacing(job)),
     );
     const isOnReturn =
       placement.kind === "placed" &&
@@ -149,7 +151,7 @@ export class Backfill {
 }
 
 function nameAttempt({ job }: { readonly job: JobRecord }): JobAttempt {
-  return { job: job.id, attempt: job.attempts };
+  return { job: mainId(job), attempt: job.attempts };
 }
 
 function shareNode(some: Parts, others: Parts): boolean {

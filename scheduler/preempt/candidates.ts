@@ -9,6 +9,7 @@ import type { Traits, FreeCapacity } from "../../state/planning/free-capacity.ts
 import type { PendingReleases, Victim } from "./pending-releases.ts";
 import { byName, type Planning } from "./planning.ts";
 import type { VictimRule } from "./victim-rules.ts";
+import { wholeJobOf } from "../../state/capacity.ts";
 
 const { default: BTree } = sortedBTree;
 
@@ -112,7 +113,9 @@ export class PreemptionCandidates {
     const releases = this.#pendingReleases;
     // Most nodes fail one of two quick tests.
     const exposed = lenders.slice();
-    for (const holder of node.holders) if (!rule.spares(holder)) exposed.push(holder.job);
+    for (const holder of node.holders)
+      if (!rule.spares(holder) && (holder.main === undefined || !exposed.includes(holder.main)))
+        exposed.push(wholeJobOf(holder));
     const staysAsItIs = exposed.length === 0 && !releases.isBeingLeft(node.record.id);
     if (staysAsItIs && shape.kind === "share" && !shapeFilter.check(node.traits, job)) return null;
     if (!releases.willFit(node, job, exposed)) return null;

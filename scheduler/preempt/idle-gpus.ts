@@ -5,7 +5,7 @@ import { SHORT_MS_MAX } from "../../model/job/short-job.ts";
 import type { PlanView } from "../../state/planning/what-if.ts";
 import { ranUntil } from "../../state/preemption.ts";
 import { isResumable, mayBackfill } from "../../state/protection.ts";
-import { holdingOf, requestedBy, type Holding } from "./shares.ts";
+import { requestedBy, type Holding, wholeHoldingOf } from "./shares.ts";
 import { hasMissedStart } from "../../model/job/vain-preemptions.ts";
 
 /** Less than a usual node. Other jobs soon fill such a gap. */
@@ -24,7 +24,7 @@ export function leavesFewIdle(
   const usedGpus = gained.gpuThousandths / WHOLE_GPU;
   const fewGpus = Math.min(FEW_GPUS, view.poolSize(pool).gpus / 2);
   // A fraction of a GPU may always replace a job with one GPU.
-  return countIdleGpus(victims, gained) <= Math.max(Math.ceil(usedGpus), fewGpus);
+  return countIdleGpus(view, victims, gained) <= Math.max(Math.ceil(usedGpus), fewGpus);
 }
 
 /** A user who holds more can run short jobs on those GPUs, and stops no colleague's gang for them. */
@@ -35,11 +35,12 @@ export function holdsFew({ gpuThousandths }: Holding): boolean {
 /** The GPU-seconds that the victim's GPUs stay idle while the job runs, in its first hour. */
 export function priceIdleGpus(view: PlanView, victim: JobRecord, job: JobRecord): number {
   const runMs = Math.min(estimateRunMs(view, job), SHORT_MS_MAX);
-  return (countIdleGpus([victim], requestedBy(job)) * runMs) / 1_000;
+  return (countIdleGpus(view, [victim], requestedBy(job)) * runMs) / 1_000;
 }
 
 /** Whether jobs like this one end within an hour, and can be held to that: by their time limit, or by preemption. A job that has not started in its turn gets no second one. */
 export function isOfShortKind(view: PlanView, job: JobRecord): boolean {
+  if (job.spec.component !== undefined) return false;
   const isBounded = job.spec.maxRunSeconds !== undefined || isResumable(job);
   return isBounded && !hasMissedStart(job) && estimateRunMs(view, job) <= SHORT_MS_MAX;
 }
@@ -62,7 +63,7 @@ function estimateRunMs(view: PlanView, job: JobRecord): number {
   return maxRunSeconds === undefined ? (view.durations.meanOf(job) ?? Infinity) : maxRunSeconds * 1_000;
 }
 
-function countIdleGpus(victims: readonly JobRecord[], gained: Holding): number {
-  const freed = victims.reduce((sum, victim) => sum + holdingOf(victim).gpuThousandths, 0);
+function countIdleGpus(view: PlanView, victims: readonly JobRecord[], gained: Holding): number {
+  const freed = victims.reduce((sum, victim) => sum + wholeHoldingOf(view, victim).gpuThousandths, 0);
   return Math.max(0, freed - gained.gpuThousandths) / WHOLE_GPU;
 }

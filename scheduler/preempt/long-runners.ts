@@ -45,7 +45,7 @@ export function preemptLongRunner(
     );
     const job = first === undefined ? undefined : view.liveJob(first.job);
     if (first === undefined || job === undefined || ownerOf(job) !== ownerOf(victim)) continue;
-    if (preemptionBackoffUntil(job, now) !== null) continue;
+    if (preemptionBackoffUntil(job, now) !== null || job.spec.sidecars !== undefined) continue;
     if (FACTOR * workOf(guessedNeed(view, job)) > workUntilNow(victim)) continue;
     const spec = specBy(job.spec, first.alternative);
     const reserved = first.parts

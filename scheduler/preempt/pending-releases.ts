@@ -26,9 +26,9 @@ export interface Victim extends Pick<PreemptedAttempt, "destination" | "returnsA
 
 /** The jobs that are about to leave their nodes, and how much of what they leave is promised to other jobs. */
 export class PendingReleases {
-  readonly #leaving = new Set<JobId>();
-  readonly #beingLeft = new Set<NodeId>();
-  readonly #owed = new Map<NodeId, Map<JobId, ReservedPart>>();
+  #leaving = new Set<JobId>();
+  #beingLeft = new Set<NodeId>();
+  #owed = new Map<NodeId, Map<JobId, ReservedPart>>();
   /** The nodes where more or less will be free than before, oldest first. A node may stand here more than once. */
   readonly changed: NodeId[] = [];
 
@@ -58,6 +58,20 @@ export class PendingReleases {
     }
   }
 
+  /** Returns a function that undoes all changes from now on. */
+  checkpoint(): () => void {
+    const [leaving, beingLeft, seen] = [
+      new Set(this.#leaving),
+      new Set(this.#beingLeft),
+      this.changed.length,
+    ];
+    const owed = new Map(this.#owed.entries().map(([node, parts]) => [node, new Map(parts)]));
+    return () => {
+      [this.#leaving, this.#beingLeft, this.#owed] = [leaving, beingLeft, owed];
+      for (const node of new Set(this.changed.slice(seen))) this.changed.push(node);
+    };
+  }
+
   isBeingLeft(node: NodeId): boolean {
     return this.#beingLeft.has(node);
   }
@@ -76,7 +90,9 @@ export class PendingReleases {
     const { shape } = waiting.spec;
     const needsIdleNode = shape.kind === "wholeNode" || isCrowdedOut(waiting, node.record.id);
     const isGone = (holder: Allocation): boolean =>
-      (!isReserved(holder) && this.#leaving.has(holder.job)) || besides.includes(holder.job);
+      (!isReserved(holder) && this.#leaving.has(holder.job)) ||
+      besides.includes(holder.job) ||
+      (holder.main !== undefined && besides.includes(holder.main));
     const part = gpuPartOf(shape);
     const left =
       part !== null || node.holders.some((holder) => isUncountable(holder, node))

@@ -7,6 +7,7 @@ import type { PreemptionCost } from "../../state/planning/preemption-cost.ts";
 import type { PlanView } from "../../state/planning/what-if.ts";
 import type { Protection } from "../../state/protection.ts";
 import type { Shares } from "./shares.ts";
+import type { Taking } from "../../model/queueing/quota.ts";
 
 /** One pass over the queue. `view` stays as it is; `draft`, `quotaHeadroom` and `shares` follow each decision. */
 export interface Planning {
@@ -17,6 +18,7 @@ export interface Planning {
   /** The GPUs that the quotas still allow. */
   readonly quotaHeadroom: {
     permits(job: JobRecord, gpus: number): boolean;
+    permitsAll(job: JobRecord, takings: readonly Taking[]): boolean;
     forPlacing(job: JobRecord): (spec: JobSpec, gpus: number) => boolean;
     take(job: JobRecord, gpus: number): void;
     giveBack(job: JobRecord, gpus: number): void;

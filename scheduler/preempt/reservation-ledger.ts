@@ -8,11 +8,13 @@ import type { JobRecord, ReservedPart } from "../../model/job/job.ts";
 import type { Placement } from "../placement/gang.ts";
 import { keepFree } from "../placement/job-reservation.ts";
 import { listHeldParts } from "../../state/last-preemption.ts";
-import { PendingReleases } from "./pending-releases.ts";
+import { PendingReleases, type Victim } from "./pending-releases.ts";
 import { isInFairPool, type Planning } from "./planning.ts";
-import { holdingOf, type Holding } from "./shares.ts";
+import { holdingOf, type Holding, requestedBy } from "./shares.ts";
+import { splitReservation, type Reserved } from "../placement/components.ts";
+import { listLiveRecords } from "../../state/components.ts";
 
-/** A reservation that others may backfill, with its job. */
+/** A reservation that others may backfill, with its job. Each component of a job is a lender of its own. */
 export type Lender = (FutureReservation | ReturnReservation) & { readonly job: JobRecord };
 
 /**
@@ -41,11 +43,51 @@ export class ReservationLedger {
   }
 
   isWithinQuota(job: JobRecord, parts: readonly ReservedPart[]): boolean {
-    return this.#plan.quotaHeadroom.permits(job, countGpus(parts));
+    const takings = splitReservation(this.#plan.view, job, parts).map((one) => ({
+      ...one,
+      gpus: countGpus(one.parts),
+    }));
+    return this.#plan.quotaHeadroom.permitsAll(job, takings);
+  }
+
+  /**
+   * Plans the reservations of components on top of each other, and then takes all of them back. So they are booked only together.
+   *
+   * @param choose the parts of one component, and the jobs that must leave for it; null if it gets none
+   * @returns null unless each component has got parts
+   */
+  suppose<Choice extends Pick<Reserved, "parts"> & { readonly victims?: readonly Victim[] }>(
+    components: readonly JobRecord[],
+    choose: (component: JobRecord) => Choice | null,
+  ): readonly (Choice & Reserved)[] | null {
+    const { view, draft, shares } = this.#plan;
+    const checkpoint = draft.checkpoint();
+    const undo = [this.pendingReleases.checkpoint(), shares.checkpoint()];
+    // Shares are compared with that of the whole job.
+    for (const job of components) this.#countShare(job, requestedBy(job), 1);
+    const chosen: (Choice & Reserved)[] = [];
+    for (const job of components) {
+      this.#countShare(job, requestedBy(job), -1);
+      const choice = choose(job);
+      if (choice === null) break;
+      for (const victim of choice.victims ?? [])
+        for (const one of listLiveRecords(view, victim.job)) this.leave(one);
+      this.#keep(job, choice.parts);
+      this.#countShare(job, holdingOf(job, choice.parts), 1);
+      chosen.push({ ...choice, job });
+    }
+    draft.rollback(checkpoint);
+    for (const rollback of undo) rollback();
+    return chosen.length === components.length ? chosen : null;
   }
 
   /** Every reservation counts against the job's quotas. Only an immediate one counts towards its user's share. */
-  book(job: JobRecord, reservation: JobReservation): void {
+  book(whole: JobRecord, reservation: JobReservation): void {
+    for (const { job, parts } of this.#split(whole, reservation))
+      this.#bookOne(job, { ...reservation, parts });
+  }
+
+  #bookOne(job: JobRecord, reservation: JobReservation): void {
     const { kind, parts } = reservation;
     if (kind !== "future" && isInFairPool(this.#plan, job)) this.#startingNext.add(job.id);
     this.#keep(job, parts);
@@ -63,7 +105,12 @@ export class ReservationLedger {
   }
 
   /** Undoes `book`. */
-  cancel(job: JobRecord, { kind, parts }: JobReservation): void {
+  cancel(whole: JobRecord, reservation: JobReservation): void {
+    for (const { job, parts } of this.#split(whole, reservation))
+      this.#cancelOne(job, reservation.kind, parts);
+  }
+
+  #cancelOne(job: JobRecord, kind: JobReservation["kind"], parts: readonly ReservedPart[]): void {
     for (const { node } of parts) this.#plan.draft.release(node, job.id);
     this.pendingReleases.forgive(job.id, parts);
     this.#plan.quotaHeadroom.giveBack(job, countGpus(parts));
@@ -100,6 +147,10 @@ export class ReservationLedger {
     if (placement.kind === "waits") draft.rollback(checkpoint);
     else for (const { job, parts } of lenders) keepFree(draft, job, parts);
     return placement;
+  }
+
+  #split(job: JobRecord, { parts }: JobReservation): readonly Reserved[] {
+    return splitReservation(this.#plan.view, job, parts);
   }
 
   #open(lenders: readonly Lender[]): void {

@@ -16,6 +16,7 @@ export function whyNoReturn(
   victim: JobRecord,
   short: JobRecord,
 ): string | null {
+  if (victim.spec.component !== undefined) return "has components, which do not stop for a short job";
   if (isOnReservation(view, victim)) return "backfill has no GPUs to return to after a short job";
   // The short job may prepare for as long as it may run.
   const latest = planReturn(short, planReturn(short, now)) + RETURN_OVERDUE_MS;

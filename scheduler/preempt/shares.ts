@@ -4,6 +4,7 @@ import { activeAttempt, type JobRecord, type ReservedPart } from "../../model/jo
 import { holderKey } from "../../model/queueing/account.ts";
 import { gpusRequestedBy } from "../../model/queueing/quota.ts";
 import type { PlanView } from "../../state/planning/what-if.ts";
+import { listLiveRecords } from "../../state/components.ts";
 
 /** An amount of a pool. */
 export interface Holding {
@@ -16,7 +17,7 @@ const NOTHING: Holding = { gpuThousandths: 0, slots: 0 };
 /** Each user's share of each pool while a plan is made. */
 export class Shares {
   readonly #view: Pick<PlanView, "usageOf" | "poolSize">;
-  readonly #held = new Map<string, Holding>();
+  #held = new Map<string, Holding>();
 
   constructor(view: Pick<PlanView, "usageOf" | "poolSize">) {
     this.#view = view;
@@ -31,6 +32,12 @@ export class Shares {
   /** Counts what the job's user gains, or with `-1` loses. */
   count(job: JobRecord, change: Holding, sign: 1 | -1): void {
     this.#held.set(keyOf(job), plus(this.heldBy(job), change, sign));
+  }
+
+  /** Returns a function that undoes all changes from now on. */
+  checkpoint(): () => void {
+    const held = new Map(this.#held);
+    return () => void (this.#held = held);
   }
 
   /** The part of its pool that the job's user holds, or would hold with `more`. */
@@ -69,6 +76,12 @@ export function holdingOf(
     const count = typeof gpus === "number" ? gpus : gpus.length;
     return plus(sum, { gpuThousandths: count * each, slots });
   }, NOTHING);
+}
+
+/** What all components of the active job hold in its own pool. */
+export function wholeHoldingOf(view: Pick<PlanView, "jobs">, job: JobRecord): Holding {
+  const inPool = listLiveRecords(view, job).filter(({ spec }) => spec.pool === job.spec.pool);
+  return inPool.reduce((sum, one) => plus(sum, holdingOf(one)), NOTHING);
 }
 
 function keyOf({ spec, submittedBy }: JobRecord): string {

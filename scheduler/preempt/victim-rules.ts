@@ -5,7 +5,7 @@ import type { FairRule } from "../../model/job/preemption.ts";
 import { gpusNeeded } from "../../model/queueing/need.ts";
 import { standsSince } from "../../model/queueing/queue-position.ts";
 import { gpusRequestedBy } from "../../model/queueing/quota.ts";
-import type { Allocation } from "../../state/capacity.ts";
+import { type Allocation, wholeJobOf } from "../../state/capacity.ts";
 import type { FreeCapacity } from "../../state/planning/free-capacity.ts";
 import type { PreemptionCost } from "../../state/planning/preemption-cost.ts";
 import type { PlanView } from "../../state/planning/what-if.ts";
@@ -16,7 +16,7 @@ import { holdsFew, isShort, leavesFewIdle, planReturn, priceIdleGpus } from "./i
 import { hasOutrun } from "./long-runners.ts";
 import type { Victim } from "./pending-releases.ts";
 import { partsOn, type Planning } from "./planning.ts";
-import { holdingOf, plus, requestedBy, type Holding } from "./shares.ts";
+import { holdingOf, plus, requestedBy, type Holding, wholeHoldingOf } from "./shares.ts";
 import { whyNoReturn } from "./returns.ts";
 import { disk } from "../placement/filters/disk.ts";
 
@@ -139,7 +139,7 @@ export function buildRule(name: SearchRule, search: Search): VictimRule | null {
     ...priority,
     ...checks,
     asVictim,
-    spares: (holder) => priority.spares(holder) && !rules.has(holder.job),
+    spares: (holder) => priority.spares(holder) && !rules.has(wholeJobOf(holder)),
   };
 }
 
@@ -237,7 +237,10 @@ export function keepsAsMuch(
   return byUser.values().every((lost) => {
     const some = lost.find(({ rule }) => rule === "fairShare");
     if (some === undefined) return true;
-    const left = lost.reduce((held, one) => plus(held, holdingOf(one.job), -1), shares.heldBy(some.job));
+    const left = lost.reduce(
+      (held, one) => plus(held, wholeHoldingOf(search.plan.view, one.job), -1),
+      shares.heldBy(some.job),
+    );
     return shares.partOf(job.spec.pool, left) >= own;
   });
 }
