@@ -4,6 +4,13 @@ import { TestBench } from "../../cli.fixture.ts";
 const bench = new TestBench();
 
 describe("gpumesh job layout", () => {
+  it("prints the processes of each component", async () => {
+    const file =
+      "components: {gen: {command: serve, ready: port}, train: {command: train, nodes: 2, everyNode: true}}";
+    const { stdout } = await bench.run(["job", "layout", "-f", "-"], file);
+    expect(stdout.match(/^\w+(?=: .* on node)/gm)).toEqual(["train", "train", "gen"]);
+  });
+
   it("prints, without a mesh, what a job would run on which node", async () => {
     const file = "{nodeCount: 2, customMpiSettings: {commandLine: python3 /t.py, processCount: 3}}";
     const layout = (nodes: string, ...more: readonly string[]) =>

@@ -3,6 +3,7 @@ import { note, present, type Bind } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { visible } from "../../output/visible.ts";
 import type { DryNode, DryProcess } from "../../../launch/dry-run.ts";
+import { jobId } from "../../../model/ids.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
 import { addFile, FILE_HELP, fileOf, readJobFile, type FileOption } from "../submit/read-job-file.ts";
 import { printFaults } from "../submit/print-faults.ts";
@@ -25,16 +26,20 @@ export function addLayoutCommand(group: Command, bind: Bind): void {
     const parsed = parseJobFile(await readJobFile(cli, fileOf(options, words)));
     if (parsed.kind === "faults") return printFaults(cli, options, { faults: parsed.faults });
     const { specBy } = await import("../../../model/job/alternatives.ts");
-    const preferred = resolve(runnablePartOf(parsed.job));
-    const nodes = given ?? nodesFor(preferred);
-    const fitting = preferred.alternatives?.findIndex(({ nodeCount }) => nodeCount <= nodes.length);
-    const spec = specBy(preferred, fitting);
-    const { nodeCount } = spec;
-    const counts = `the job's nodeCount is ${nodeCount}, but --nodes lists ${nodes.length}`;
-    if (nodes.length < nodeCount) throw new CliError(`${counts}: give at least ${nodeCount}`, EXIT.usage);
-    if (nodes.length > nodeCount) note(cli, `${counts}: the job gets the first ${nodeCount}`);
-    const processes = dryRun(spec, nodes.slice(0, nodeCount));
-    if ("kind" in processes) throw new CliError(processes.reason, EXIT.usage);
+    const { splitComponents } = await import("../../../model/job/components.ts");
+    const processes = splitComponents(resolve(runnablePartOf(parsed.job)), jobId(1)).flatMap((preferred) => {
+      const nodes = given ?? nodesFor(preferred);
+      const fitting = preferred.alternatives?.findIndex(({ nodeCount }) => nodeCount <= nodes.length);
+      const spec = specBy(preferred, fitting);
+      const { nodeCount, component } = spec;
+      const whose = component === undefined ? "the job" : `component ${component.name}`;
+      const counts = `${whose}'s nodeCount is ${nodeCount}, but --nodes lists ${nodes.length}`;
+      if (nodes.length < nodeCount) throw new CliError(`${counts}: give at least ${nodeCount}`, EXIT.usage);
+      if (nodes.length > nodeCount) note(cli, `${counts}: ${whose} gets the first ${nodeCount}`);
+      const own = dryRun(spec, nodes.slice(0, nodeCount));
+      if ("kind" in own) throw new CliError(own.reason, EXIT.usage);
+      return component === undefined ? own : own.map((one) => ({ ...one, component: component.name }));
+    });
     for (const { path, reason } of parsed.notSupportedYet) note(cli, `left out: ${path}: ${reason}`);
     await present(cli, options, { processes }, () => describeLayout(processes));
     return EXIT.ok;
@@ -88,11 +93,14 @@ function describeLayout(processes: readonly DryProcess[]): string {
   return blocks.join("\n");
 }
 
-function describeProcess(process: DryProcess, shared: ReadonlySet<string>): string {
-  const { node, name, environment, stdout, stderr } = process;
+function describeProcess(
+  process: DryProcess & { readonly component?: string },
+  shared: ReadonlySet<string>,
+): string {
+  const { component, node, name, environment, stdout, stderr } = process;
   const own = Object.entries(environment).filter(([variable]) => !shared.has(variable));
   return linesOf([
-    `${name} on ${node}`,
+    `${component === undefined ? "" : `${component}: `}${name} on ${node}`,
     ...commandOf(process)
       .split("\n")
       .map((line, nth) => `  ${nth === 0 ? "runs" : "    "}    ${line}`),
