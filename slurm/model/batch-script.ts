@@ -69,6 +69,9 @@ export function readBatchScript(path: string, saved: string, environment: Enviro
   return { path, text, arguments: [], options };
 }
 
+export const NO_HETEROGENEOUS_JOBS =
+  "heterogeneous jobs are not supported: write a job file with components:, and submit it with gpumesh job submit";
+
 const DIRECTIVE_WORDS_MAX = 200;
 
 function readDirective(options: Options, line: string, place: string): void {
@@ -90,8 +93,7 @@ export function refuseForeignDirectives({ path, text, options }: Omit<BatchScrip
 }
 
 function whyStray(word: string): string {
-  if (/^(?:hetjob|packjob)$/i.test(word))
-    return "heterogeneous jobs are not supported: write a job file with components:, and submit it with gpumesh job submit";
+  if (/^(?:hetjob|packjob|:)$/i.test(word)) return NO_HETEROGENEOUS_JOBS;
   if (/^[\u2010-\u2015\u2212]/.test(word)) return `${word} begins with a typographic dash: write --`;
   return `${word} is not an option: write --NAME=VALUE without spaces around =, and quote a value that has spaces`;
 }

@@ -65,6 +65,7 @@ describe("directives", () => {
     ["-N32 --segment=16", /only one segment/],
     ["-m plane=2", /block or cyclic/],
     ["--nt=2", /ambiguous/],
+    ["-N1 : -N2", /heterogeneous.*components:/],
     ["hetjob", /heterogeneous.*components:/],
     ["\u2013nodes=2", /typographic dash/],
     ["--nodes = 2", /without spaces/],

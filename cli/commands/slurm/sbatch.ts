@@ -1,4 +1,8 @@
-import { readBatchScript, type BatchScript } from "../../../slurm/model/batch-script.ts";
+import {
+  NO_HETEROGENEOUS_JOBS,
+  readBatchScript,
+  type BatchScript,
+} from "../../../slurm/model/batch-script.ts";
 import { SlurmError } from "../../../slurm/model/getopt.ts";
 import { errorOfFaults } from "../../../slurm/model/native-job.ts";
 import { Options } from "../../../slurm/model/options.ts";
@@ -29,6 +33,7 @@ export async function sbatch(cli: Cli, global: GlobalOptions, words: readonly st
 async function readScript(cli: Cli, words: readonly string[]): Promise<BatchScript> {
   const typed = new Options("sbatch");
   const [path, ...rest] = typed.read(words);
+  if (path === ":") throw new SlurmError(NO_HETEROGENEOUS_JOBS);
   if (typed.text("dependency")?.includes("Submitted"))
     throw new SlurmError(
       '--dependency has the words "Submitted batch job" in place of a number: get the number alone with id=$(sbatch --parsable ...)',
