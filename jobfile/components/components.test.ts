@@ -5,8 +5,8 @@ import type { JobSpec } from "../../model/job/job.ts";
 import type { DefaultsLookup } from "../../model/pool/pool-rules.ts";
 import { overlaySettings } from "../overlay.ts";
 import { parseJobDocument, parseJobFile } from "../parse-job-file.ts";
-import { resolveJob } from "../references/resolve-job.ts";
 import { resolve } from "../resolve.ts";
+import { resolveComponents } from "./resolve-components.ts";
 
 const gen = { command: "serve", ready: "/health" };
 const train = { command: "train" };
@@ -142,7 +142,7 @@ test("--set changes a component by the rules for a job, and an option only the t
 });
 
 test("a value of the shell becomes a secret only of the components that refer to it", () => {
-  const resolved = resolveJob(
+  const resolved = resolveComponents(
     {
       env: { URL: "http://$GPUMESH_ADDRESS_gen/$PORT" },
       components: {

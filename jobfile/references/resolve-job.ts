@@ -1,11 +1,9 @@
 import { findNodeVariable } from "../../launch/node-variables.ts";
 import type { Fault } from "../../model/fault.ts";
-import { componentPath } from "../../model/job/component-path.ts";
 import { addressVariable } from "../../model/job/server.ts";
 import { looksLikeCredential } from "../../model/secrets/credential-names.ts";
 import { DOLLAR, listNames, type Template } from "../../model/text/template.ts";
 import { canonical, withLongNames } from "../canonical.ts";
-import { mapDocuments, placeFault, withoutRepeats } from "../components/component-documents.ts";
 import { isObject, type Entries } from "../merge-patch.ts";
 import { PLACEHOLDER } from "../sweep/literal-values.ts";
 import { listVariables } from "../variable-list.ts";
@@ -32,7 +30,7 @@ export type ResolvedJob =
       readonly kind: "job";
       /** The same object if a node can take it as it is. */
       readonly job: Entries;
-      /** For the secrets that `job` only names. A component's have their `componentPath`. */
+      /** For the secrets that `job` only names. */
       readonly secretValues: ReadonlyMap<string, string>;
       readonly leftToImage: readonly string[];
     };
@@ -42,26 +40,6 @@ export type ResolvedJob =
  * the shell or from a secret becomes a secret.
  */
 export function resolveJob(written: Entries, surroundings: Surroundings): ResolvedJob {
-  const faults: Fault[] = [];
-  const secretValues = new Map<string, string>();
-  const leftToImage = new Set<string>();
-  const job = mapDocuments(written, (one, component) => {
-    const resolved = resolveOne(one, surroundings);
-    if (resolved.kind === "faults") {
-      faults.push(...resolved.faults.map((fault) => placeFault(component, fault)));
-      return one;
-    }
-    for (const [name, value] of resolved.secretValues)
-      secretValues.set(componentPath(component, name), value);
-    for (const name of resolved.leftToImage) leftToImage.add(name);
-    return resolved.job;
-  });
-  if (faults.length > 0) return { kind: "faults", faults: withoutRepeats(faults) };
-  return { kind: "job", job, secretValues, leftToImage: [...leftToImage] };
-}
-
-/** The same for a plain job, or for one result of `documentsOfComponents`. */
-export function resolveOne(written: Entries, surroundings: Surroundings): ResolvedJob {
   try {
     return rewrite(written, surroundings);
   } catch (error) {

@@ -325,7 +325,7 @@ const nativeOnlyShape = {
       "a map of names to components, such as {gen: {command: ..., ready: /health}, train: {command: ...}}",
     )
     .describe(
-      `Programs that start, stop and restart together, by name: 2 to ${COMPONENTS_MAX}. Each is a set of changes to the top level, and has its own command, nodes, GPUs, pool, image, setup and variables. One with \`ready\` is a server. The job succeeds when all others have. See docs/jobs/servers.md.`,
+      `Programs that start, stop and restart together, by name: 2 to ${COMPONENTS_MAX}. Each is a set of changes to the top level, and has its own command, nodes, GPUs, pool, image, setup and variables. One with \`ready\` is a server. The job succeeds when all others have. See docs/jobs/components.md.`,
     )
     .optional(),
   minNodeCount: wholeNumber(1, NODE_COUNT_MAX)

@@ -1,6 +1,7 @@
 import { isObject, type Entries } from "../../jobfile/merge-patch.ts";
 import { placeFault } from "../../jobfile/components/component-documents.ts";
-import { resolveJob, resolveOne } from "../../jobfile/references/resolve-job.ts";
+import { resolveComponents } from "../../jobfile/components/resolve-components.ts";
+import { resolveJob } from "../../jobfile/references/resolve-job.ts";
 import { readSweepFile } from "../../jobfile/sweep/sweep-file.ts";
 import type { Fault } from "../../model/fault.ts";
 import { poolId } from "../../model/ids.ts";
@@ -18,7 +19,7 @@ function checkReferences(
   mesh: Pools,
   job: Entries,
   parameters: readonly string[],
-  resolve = resolveJob,
+  resolve = resolveComponents,
 ): readonly Fault[] {
   const resolved = resolve(job, {
     parameters,
@@ -33,7 +34,7 @@ export function checkComponentReferences(
   component: string | undefined,
   job: Entries,
 ): readonly Fault[] {
-  return checkReferences(mesh, job, [], resolveOne).map((fault) => placeFault(component, fault));
+  return checkReferences(mesh, job, [], resolveJob).map((fault) => placeFault(component, fault));
 }
 
 /** The same for the variables that a rerun or an update gives to a stored job. */

@@ -49,7 +49,10 @@ export async function checkReferences(
   const { job: inner, parameters } = file.job;
   const [job, names] =
     isObject(inner) && isObject(parameters) ? [inner, Object.keys(parameters)] : [file.job];
-  const alone = resolveJob(job, { ...describeCaller(cli, names), listPoolVariables: () => [] });
+  const alone = (await findResolver(job))(job, {
+    ...describeCaller(cli, names),
+    listPoolVariables: () => [],
+  });
   if (alone.kind === "job") return [];
   try {
     const resolved = await withMesh(cli, options, (mesh) => resolveInMesh(cli, mesh, job, names));
@@ -69,8 +72,9 @@ async function resolveInMesh(
   parameters?: readonly string[],
 ): Promise<ResolvedJob> {
   const asked = { pools: false };
+  const resolveWhole = await findResolver(job);
   const resolve = (pools: Pools): ResolvedJob =>
-    resolveJob(job, {
+    resolveWhole(job, {
       ...describeCaller(cli, parameters),
       listPoolVariables: (names) => {
         asked.pools = true;
@@ -83,6 +87,12 @@ async function resolveInMesh(
     });
   const alone = resolve([]);
   return asked.pools ? resolve(await mesh.pools()) : alone;
+}
+
+/** Components need the schema, which takes longer to load than the rest of a submit. */
+async function findResolver(job: Entries): Promise<typeof resolveJob> {
+  if (!("components" in job)) return resolveJob;
+  return (await import("../../../jobfile/components/resolve-components.ts")).resolveComponents;
 }
 
 function describeCaller(

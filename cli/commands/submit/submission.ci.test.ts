@@ -67,6 +67,16 @@ async function run(words: string): Promise<string> {
 
 const sentFile = (): unknown => JSON.parse(sent.jobFile);
 
+it("warns of an ignored input that only a sidecar names", async () => {
+  execFileSync("git", ["init", "-q", project]);
+  writeFileSync(join(project, ".gitignore"), "prompts.jsonl");
+  for (const name of ["prompts.jsonl", "reward.py"]) writeFileSync(join(project, name), "x");
+  const file =
+    "components: {train: {command: train}, reward: {command: python reward.py --data prompts.jsonl}}";
+  const { stderr } = await bench.run(["job", "submit", "--workdir", project, "-"], file);
+  expect(stderr).toContain("the command names prompts.jsonl, which is excluded");
+});
+
 describe("a shared folder", () => {
   it("is proven by a probe that leaves nothing behind", async () => {
     expect(await run("--checkpoint out ls")).toContain("the job's nodes share out");
@@ -114,6 +124,15 @@ describe("the active environment", () => {
   it.each(["--image i", "--setup make"])("is left out with %s", async (option) => {
     expect(await run(`${option} python`)).not.toContain("environment");
     expect(sent.pythonEnvironment).toBeUndefined();
+  });
+
+  it.each([
+    ["{command: python}", true],
+    ["{command: python, setup: make}", false],
+  ])("is sent if a component has neither an image nor a setup: %s", async (reward, isSent) => {
+    const file = `components: {train: {command: python, image: i}, reward: ${reward}}`;
+    await bench.run(["job", "submit", "-"], file);
+    expect(sent.pythonEnvironment !== undefined).toBe(isSent);
   });
 
   it("is not uploaded beside an image, or if there is none", async () => {

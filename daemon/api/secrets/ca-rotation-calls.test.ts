@@ -107,6 +107,20 @@ it("changes nothing while a voter is down", async () => {
   expect(records()).toBe(before);
 });
 
+it("seals the secret of a sidecar again, in its record and in that of its job", async () => {
+  const jobFile = "{slots: 1, components: {train: {command: a}, gen: {command: b, secrets: {KEY: own}}}}";
+  await submitJob(context, jobRequest("request-1", jobFile), caller("ann", store));
+  const listSealed = (): readonly string[] => records().match(/(?<="sealed":")[^"]+/g) ?? [];
+  const before = listSealed();
+  expect(before).toHaveLength(2);
+  await begin();
+  await certify();
+  await finish();
+  expect(listSealed().filter((sealed) => !before.includes(sealed))).toHaveLength(2);
+  const sidecar = store.view().liveJob(jobId(2));
+  expect(sidecar && valuesOf(sidecar)).toEqual({ KEY: "own" });
+});
+
 it("makes one key for a repeated request, and none before the old key is retired", async () => {
   await expect(finish()).rejects.toThrow("no rotation 1 is under way");
   await Promise.all([begin(), begin()]);
