@@ -50,6 +50,20 @@ describe("a shared folder", () => {
     },
   );
 
+  it("is the same for the components of a job, in containers on its node and on another one", async () => {
+    const note = "pwd -P >new.$GPUMESH_COMPONENT; mv new.$GPUMESH_COMPONENT $GPUMESH_ATTEMPT_DIR/code/out/";
+    const ready = { command: "test -e out/new.$GPUMESH_COMPONENT" };
+    const server = { image: "small", slots: 1, ready, command: `${note}; sleep 600` };
+    const components = {
+      near: { ...server, nodelist: ["n1"] },
+      far: { ...server, nodelist: ["n2"] },
+      train: { slots: 1, nodelist: ["n1"], command: "pwd -P; cat out/*" },
+    };
+    const id = await mesh.submit({ checkpoint: "out", runAs: "nobody", components });
+    await mesh.succeeded(id);
+    expect(await mesh.log(id)).toMatch(/^(\/.*\n)\1{2}$/);
+  });
+
   it("leads each node's container to its own read-only copy of a data folder", async () => {
     const project = mkdtempSync(join(mesh.dir, "project-"));
     mkdirSync(join(project, "images"));
