@@ -20,6 +20,7 @@ const STOPS_SAMPLE = "test/stops/**/sample.ci.test.ts";
 const SHARED_MESH = [
   "test/cluster/jobs/advice.ci.test.ts",
   "test/cluster/jobs/bad-commands.test.ts",
+  "test/cluster/jobs/component-commands.ci.test.ts",
   "test/cluster/jobs/examples.torch.test.ts",
   "test/cluster/jobs/jobs.test.ts",
   "test/cluster/jobs/on-hang.ci.test.ts",

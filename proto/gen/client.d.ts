@@ -70,6 +70,11 @@ interface Wait__Output {
   'nodesNeeded': (number);
   'nodesAvailable': (number);
   'nodes': (NodeWait__Output)[];
+  /**
+   * In a job with components: the one that the nodes are about.
+   */
+  'component'?: (string);
+  '_component'?: "component";
 }
 interface JobVariable__Output {
   'name': (string);
@@ -3133,6 +3138,8 @@ type LogStreamName = "stdout" | "stderr";
 /** A part of a job's logs. */
 type LogPiece = {
   readonly kind: "data";
+  /** Set in the logs of a job with components. */
+  readonly component?: string;
   readonly attempt: number;
   /** E.g. `task-0`. */
   readonly command: string;
@@ -3148,6 +3155,8 @@ type LogPiece = {
 /** The rest of this log is lost: nothing more of it will come. */
 {
   readonly kind: "lost";
+  /** Set in the logs of a job with components. */
+  readonly component?: string;
   readonly attempt: number;
   readonly command: string;
   readonly stream: LogStreamName;
@@ -3163,6 +3172,8 @@ interface LogsOptions {
   readonly follow?: boolean;
   /** Only this attempt. Default: the newest that started; with `follow` also all after it. */
   readonly attempt?: number;
+  /** Only this component of the job. Default: all, but the main one with `commands`. */
+  readonly component?: string;
   /** Only these commands, e.g. `["task-0"]`. Default: all of the attempt. */
   readonly commands?: readonly string[];
   /** Default: both. */
@@ -3970,6 +3981,7 @@ export interface Mesh extends BackupCalls, ChangeCalls, ResumeTestCalls, Content
    * meanwhile. With `follow` it continues with the next attempt when the job is tried again, and ends when the job has
    * ended and all its logs are complete. A log that was lost with its node gives one `lost` piece. If output
    * was dropped at the log limit before it was read, the rest comes, and then an `ApiError` with the code `DATA_LOSS`.
+   * The pieces of a job with components say whose they are.
    */
   logs(id: number, options?: LogsOptions): AsyncIterable<LogPiece>;
   /**
@@ -3995,4 +4007,4 @@ export interface Mesh extends BackupCalls, ChangeCalls, ResumeTestCalls, Content
 }
 /** Reads the context and makes a client for its mesh. The first call connects. Rejects with `ContextError`. */
 export declare function connectMesh(options?: ConnectOptions): Promise<Mesh>;
-export type { ApiErrorCode, Attempt__Output as Attempt, AttemptPart__Output as AttemptPart, ClientContext, CommandOptions, DrainOptions, EndedJobsOptions, ExecOptions, Fault, Forward, ForwardOptions, FreedRoom, Gpu__Output as Gpu, HeldShare__Output as HeldShare, JobFile, JobFileList, JobList, JobUpdate, JobsOptions, JoinToken, JoinTokenOptions, LogPiece, LogStreamName, LogsOptions, PutProgress, RemovalOptions, RerunOptions, ReserveOptions, ResumeTest__Output as ResumeTest, Selected, SelectedJobs, Selection, SubmitOptions, Submitted, SubmittedSweep, SubmittedTogether, SweepList, SweepOptions, TriedAddress, UserCommand };
+export type { ApiErrorCode, Attempt__Output as Attempt, AttemptPart__Output as AttemptPart, ClientContext, CommandOptions, DrainOptions, EndedJobsOptions, ExecOptions, Fault, Forward, ForwardOptions, FreedRoom, Gpu__Output as Gpu, HeldShare__Output as HeldShare, JobComponent__Output as JobComponent, JobFile, JobFileList, JobList, JobUpdate, JobsOptions, JoinToken, JoinTokenOptions, LogPiece, LogStreamName, LogsOptions, PutProgress, RemovalOptions, RerunOptions, ReserveOptions, ResumeTest__Output as ResumeTest, Selected, SelectedJobs, Selection, SubmitOptions, Submitted, SubmittedSweep, SubmittedTogether, SweepList, SweepOptions, TriedAddress, UserCommand };

@@ -16,6 +16,8 @@ import { lostWork, type PreemptionCost } from "../../state/planning/preemption-c
 import type { PlanView } from "../../state/planning/what-if.ts";
 import type { FreeCapacity } from "../../state/planning/free-capacity.ts";
 import { respecified, type Forecast } from "./decision.ts";
+import { listComponents } from "../../model/job/components.ts";
+import { listLiveRecords } from "../../state/components.ts";
 
 /** One change that by itself would start the job now. */
 export type Change =
@@ -57,11 +59,12 @@ export function changesThatStart(forecast: Forecast, job: JobRecord): readonly C
   )
     return [];
   const plain = respecified(job, specBy(job.spec, preferredWay(job.spec)));
+  // A change of size or pool would have to name its component.
+  const isSingle = job.spec.sidecars === undefined;
   return [
-    ...smallerRequests(forecast, plain),
-    ...anyKind(forecast, plain),
+    ...(isSingle ? [...smallerRequests(forecast, plain), ...anyKind(forecast, plain)] : []),
     ...shorterLimit(forecast, plain),
-    ...otherPools(forecast, plain),
+    ...(isSingle ? otherPools(forecast, plain) : []),
     ...higherPriority(forecast, plain),
     ...endOfOther(forecast, job),
     ...resumedNode(forecast, job),
@@ -235,7 +238,7 @@ function endOfOther(forecast: Forecast, job: JobRecord): readonly Change[] {
   const candidates =
     view.preemptionCosts.size <= TRIES_MAX ? view.preemptionCosts.keys() : thoseInTheWay(view, job);
   for (const id of candidates) {
-    const cost = view.preemptionCosts.get(id);
+    const cost = view.preemptionCosts.get(view.liveJob(id)?.spec.component?.main ?? id);
     if (cost === undefined) continue;
     const price = lostWork(cost, now);
     const at =
@@ -245,7 +248,8 @@ function endOfOther(forecast: Forecast, job: JobRecord): readonly Change[] {
     if (others.length > TRIES_MAX) others.pop();
   }
   const found = others.find(({ job: other }) => {
-    return forecast.given({ kind: "ended", job: other, at: now }, job).kind === "starts";
+    const ends = listLiveRecords(view, other).map((one) => ({ kind: "ended", job: one, at: now }) as const);
+    return forecast.given(ends, job).kind === "starts";
   });
   return found === undefined ? [] : [{ kind: "end", job: found.job.id }];
 }
@@ -279,7 +283,7 @@ function wouldFit({ record, holders, traits }: FreeCapacity, gone: Allocation, {
 }
 
 function resumedNode(forecast: Forecast, job: JobRecord): readonly Change[] {
-  const pools = (job.spec.alternatives ?? [job.spec]).map(({ pool }) => pool);
+  const pools = (job.spec.alternatives ?? listComponents(job.spec)).map(({ pool }) => pool);
   const found = [...forecast.view.drainedNodes()]
     .filter(({ facts }) => facts !== null && pools.includes(facts.pool))
     .toSorted((a, b) => (a.id < b.id ? -1 : 1))

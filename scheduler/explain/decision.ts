@@ -7,6 +7,7 @@ import { findWaits } from "../../state/dependencies.ts";
 import { newJob, submissionOf } from "../../state/new-job.ts";
 import type { StateView } from "../../state/state-view.ts";
 import { overlay, type PlanView, type WhatIf } from "../../state/planning/what-if.ts";
+import { listAllParts } from "../placement/components.ts";
 
 /**
  * The scheduler's cycle. It is the function that the mesh runs, so its result for a supposed state is what the mesh
@@ -53,19 +54,25 @@ export class Forecast {
     return this.#outcome(overlay(this.view, { kind: "queued", jobs: [job] }), job.id);
   }
 
-  /** The same, with one more thing supposed. */
-  given(whatIf: WhatIf, job: JobRecord): Decision {
-    return this.#outcome(overlay(overlay(this.view, { kind: "queued", jobs: [job] }), whatIf), job.id);
+  /** The same, with more things supposed. */
+  given(whatIf: WhatIf | readonly WhatIf[], job: JobRecord): Decision {
+    const queued = overlay(this.view, { kind: "queued", jobs: [job] });
+    return this.#outcome([whatIf].flat().reduce(overlay, queued), job.id);
   }
 
   #outcome(view: PlanView, id: JobId): Decision {
     for (const command of this.#decide(view, this.now)) {
       if (command.kind === "placeGang" && command.job === id)
-        return { kind: "starts", ...choiceOf(command), parts: command.parts };
+        return { kind: "starts", ...choiceOf(command), parts: listAllParts(command) };
       if (command.kind !== "makeRoom" || command.job !== id || command.freeAt !== null) continue;
       if (command.room.length === 0) break;
       const victims = command.victims.map(({ job }) => job);
-      return { kind: "getsRoom", ...choiceOf(command), victims, nodes: command.room.map(({ node }) => node) };
+      return {
+        kind: "getsRoom",
+        ...choiceOf(command),
+        victims,
+        nodes: [...new Set(command.room.map(({ node }) => node))],
+      };
     }
     return { kind: "waits" };
   }

@@ -23,6 +23,7 @@ import {
 } from "./coming-preemptions.ts";
 import { explainSparedJobs, findObstacles, whyNotOutranked } from "./spared-jobs.ts";
 import { preemptionBackoffUntil } from "../../model/job/vain-preemptions.ts";
+import { mainId } from "../../model/job/components.ts";
 
 const REASONS_NAMED_MAX = 3;
 const VICTIMS_NAMED_MAX = 3;
@@ -44,7 +45,9 @@ export function describeFairPreemption(question: Question): string | null {
   const { pool } = job.spec;
   // The job's reason says so.
   if (preemptionBackoffUntil(job, now) !== null) return null;
-  if (fairPreemptionOf(view.mesh, pool) === undefined) {
+  // The searches for what might be preempted know only one gang.
+  if (job.spec.sidecars !== undefined && findComingPreemption(view, job, now) === null) return null;
+  if (job.spec.sidecars === undefined && fairPreemptionOf(view.mesh, pool) === undefined) {
     const rules = { ...poolRules(view.mesh, pool), preemption: { minRunSeconds: MIN_RUN_SECONDS_DEFAULT } };
     const found = findPreemptionAlone(overlay(view, { kind: "rules", pool, rules }), job, now);
     if (found === null) return describeSparedJob(question);
@@ -167,10 +170,11 @@ function nameAll(question: Question, victims: readonly Victim[]): string {
 }
 
 function nameJobs({ visibility }: Question, jobs: readonly JobRecord[], most: number): string {
-  const named = jobs
+  const wholes = new Map(jobs.map((job) => [mainId(job), job]));
+  const named = [...wholes]
     .slice(0, most)
-    .map(({ id, spec, submittedBy }) =>
+    .map(([id, { spec, submittedBy }]) =>
       visibility.showsWorkspace(spec.workspace) ? `job ${id} of ${submittedBy}` : `job ${id}`,
     );
-  return named.join(", ") + (jobs.length > most ? ` and ${jobs.length - most} more` : "");
+  return named.join(", ") + (wholes.size > most ? ` and ${wholes.size - most} more` : "");
 }

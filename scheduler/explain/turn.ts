@@ -3,6 +3,7 @@ import { formatInstant } from "../../model/text/instant.ts";
 import { lendsUntil, letsSmallerGo, needIn, ageingDeadline } from "../../state/queue-order.ts";
 import type { StateView } from "../../state/state-view.ts";
 import { count } from "./demand.ts";
+import { listComponents } from "../../model/job/components.ts";
 
 const SOURCES = {
   limit: "based on its time limit",
@@ -30,7 +31,7 @@ export function describeTurn(
     const lends = lent > now ? `; ${lending}` : "";
     return `${why}, so it is scheduled in submission order${lends}`;
   }
-  const size = `${describeSize(job.spec)} for ${durationText(need.runMs)}, ${SOURCES[need.from]}`;
+  const size = `${listComponents(job.spec).map(describeSize).join(" + ")} for ${durationText(need.runMs)}, ${SOURCES[need.from]}`;
   const latest = ageingDeadline(job, need);
   if (latest <= now && lent > now) return `${lending} (it needs ${size})`;
   return latest <= now
@@ -38,7 +39,7 @@ export function describeTurn(
     : `${job.submittedBy}'s smaller jobs may overtake this job if submitted before ${formatInstant(latest)} (it needs ${size})`;
 }
 
-export function describeSize({ nodeCount, shape }: SpecSummary): string {
+export function describeSize({ nodeCount, shape }: Pick<SpecSummary, "nodeCount" | "shape">): string {
   if (shape.kind === "wholeNode") return count(nodeCount, "whole node");
   if (shape.gpus > 0) return shape.part ? "a part of a GPU" : count(nodeCount * shape.gpus, "GPU");
   return shape.slots > 0 ? count(nodeCount * shape.slots, "CPU slot") : "only memory";

@@ -18,6 +18,8 @@ export type WaitReason =
   | {
       readonly kind: "resources";
       readonly summary: string;
+      /** In a job with components: the one that the other fields are about. Absent if each would fit alone. */
+      readonly component?: string;
       readonly needed: Demand;
       /** Nodes that would take a part of the job now. Where the nodes have to share a label, the most that do. */
       readonly available: number;

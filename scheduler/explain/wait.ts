@@ -17,10 +17,10 @@ import { REPORT_HOLD, RESTORE_HOLD, type JobHold } from "../../model/job/job-cha
 import { startsBefore } from "../../model/job/time-limits.ts";
 import {
   describeHolder,
-  gpusRequestedBy,
   permits,
   quotaKey,
   quotasOf,
+  sumByQuota,
   type Quota,
 } from "../../model/queueing/quota.ts";
 import { standsSince } from "../../model/queueing/queue-position.ts";
@@ -28,7 +28,6 @@ import { Draft } from "../placement/draft.ts";
 import type { Filter } from "../placement/filter.ts";
 import { firstObjection, isOpenTo } from "../placement/filters.ts";
 import { pool } from "../placement/filters/pool.ts";
-import { findPlacement } from "../placement/gang.ts";
 import { keepFree } from "../placement/job-reservation.ts";
 import { isHeldBack } from "../../state/array-limit.ts";
 import { byDomain } from "../../state/nodes/domains.ts";
@@ -45,9 +44,10 @@ import { describeLosses } from "./unsaved-work.ts";
 import type { Demand, NodeFit, WaitReason } from "./wait-reason.ts";
 import { pauseStatus } from "../../state/pause-status.ts";
 import { preemptionBackoffUntil } from "../../model/job/vain-preemptions.ts";
-import { isSidecar, mainId } from "../../model/job/components.ts";
+import { isSidecar, mainId, listComponents } from "../../model/job/components.ts";
 import { listLiveRecords } from "../../state/components.ts";
 import { findTimeLimit } from "./components.ts";
+import { listPlanned, listTakings, placeJob, splitReservation } from "../placement/components.ts";
 
 /** An explanation lists at most this many nodes, and counts the rest. */
 export const NODES_LISTED_MAX = 20;
@@ -119,7 +119,11 @@ function reasonOfAll(view: StateView, job: JobRecord, state: Queued, now: number
     const short = lack.kind === "resources" ? `${lack.available} available now` : "above the quota now";
     return `; or else ${describeDemand(one.spec)} (${short})`;
   });
-  const supply = reason.kind === "resources" ? describeSupply(view, job, now) : "";
+  const pools = new Map(listPlanned(view, job).map((one) => [one.spec.pool, one]));
+  const supply =
+    reason.kind === "resources"
+      ? [...pools.values()].map((one) => describeSupply(view, one, now)).join("")
+      : "";
   return {
     ...reason,
     summary: reason.summary + lacks.join("") + supply + describePreemptionBackoff(job, now),
@@ -197,8 +201,13 @@ function waitsForOthers(view: StateView, waitsFor: readonly Dependency[]): WaitR
 
 /** Names the first quota of the job that does not allow it now. */
 function quotaInTheWay(view: StateView, job: JobRecord): WaitReason | null {
-  const [reason = null] = quotasOf(view.quotas, job).flatMap((quota) => lackOf(view, job, quota) ?? []);
+  const [reason = null] = listQuotas(view, job).flatMap((quota) => lackOf(view, job, quota) ?? []);
   return reason;
+}
+
+/** The quotas of all the job's components. */
+function listQuotas(view: StateView, job: JobRecord): readonly Quota[] {
+  return [...new Set(listPlanned(view, job).flatMap((one) => quotasOf(view.quotas, one)))];
 }
 
 function lackOf(view: StateView, job: JobRecord, quota: Quota): WaitReason | null {
@@ -206,28 +215,30 @@ function lackOf(view: StateView, job: JobRecord, quota: Quota): WaitReason | nul
   // Whole nodes may have more GPUs than the job asks for.
   const mayTake = ({ shape }: JobSpec, gpus: number): boolean =>
     permits(quota, usage, gpus * thousandthsEach(shape));
-  const placement =
-    job.spec.shape.kind === "share" ? null : findPlacement(draftBeside(view), job, undefined, mayTake);
-  const parts = placement?.kind === "placed" ? placement.parts : [];
-  const asked = Math.max(gpusRequestedBy(job.spec), parts.flatMap((part) => part.gpus).length);
-  if (mayTake(job.spec, asked)) return null;
+  const hasWholeNodes = listComponents(job.spec).some(({ shape }) => shape.kind === "wholeNode");
+  const placement = hasWholeNodes ? placeJob(view, draftBeside(view), job, job.attempts + 1, mayTake) : null;
+  const takings = [undefined, ...(placement?.kind === "placed" ? [placement] : [])];
+  const asked = Math.max(
+    ...takings.map((one) => sumByQuota(view.quotas, listTakings(view, job, one)).get(quota) ?? 0),
+  );
+  if (permits(quota, usage, asked)) return null;
   const gpus = quota.gpus === null ? [] : [`${usage.gpuThousandths / WHOLE_GPU} of ${quota.gpus} GPUs`];
   const jobs = quota.jobs === null ? [] : [`${usage.jobs} of ${quota.jobs} running jobs`];
   const has = `${describeHolder(quota)} has ${[...gpus, ...jobs].join(" and ")} in pool ${quota.pool}`;
   return {
     kind: "quota",
-    summary: `needs ${count((asked * thousandthsEach(job.spec.shape)) / WHOLE_GPU, "GPU")}, and ${has}: it waits for other jobs of ${quota.user ?? "the workspace"} to end`,
+    summary: `needs ${count(asked / WHOLE_GPU, "GPU")}${job.spec.sidecars ? " for its components" : ""}, and ${has}: it waits for other jobs of ${quota.user ?? "the workspace"} to end`,
   };
 }
 
 /** Says so where the rest of a quota is kept for another job, which is served first. */
 function quotaKept(view: StateView, job: JobRecord): WaitReason | null {
-  for (const quota of quotasOf(view.quotas, job)) {
+  for (const quota of listQuotas(view, job)) {
     const [first] = [...view.jobClasses()]
       .flatMap((line) => [...Iterator.from(line.jobs()).take(1)])
       .filter((other) => other.id !== job.id)
       .flatMap(alternativesOf)
-      .filter((other) => quotasOf(view.quotas, other).includes(quota))
+      .filter((other) => listQuotas(view, other).includes(quota))
       .filter((other) => hasReservation(other) || lackOf(view, other, quota) !== null)
       .toSorted((a, b) => standsSince(a) - standsSince(b));
     const rest = `the rest of the quota of ${describeHolder(quota)} in pool ${quota.pool}`;
@@ -284,22 +295,57 @@ function draftBeside(view: StateView): Draft {
     const [first] = line.jobs();
     // A job for which a place is kept has a line of its own.
     if (first?.state.kind === "queued" && first.state.room !== undefined)
-      keepFree(draft, first, first.state.room);
+      for (const { job, parts } of splitReservation(view, first, first.state.room))
+        keepFree(draft, job, parts);
   }
   return draft;
 }
 
 /** For a job that is within its quota. */
 function waitsForPlace(view: StateView, job: JobRecord, because: string | null = null): WaitReason {
-  const reason = waitsForResources(view, job, because);
+  const reason = (job.spec.sidecars === undefined ? waitsForResources : waitsForComponents)(
+    view,
+    job,
+    because,
+  );
   return reason.available < reason.needed.nodes ? reason : (quotaKept(view, job) ?? reason);
 }
 
-function waitsForResources(
-  view: StateView,
-  job: JobRecord,
-  because: string | null,
-): Extract<WaitReason, { kind: "resources" }> {
+type Lack = Extract<WaitReason, { kind: "resources" }>;
+
+/** Names each component that lacks nodes. Only the last has the details, which a table of nodes may replace. */
+function waitsForComponents(view: StateView, job: JobRecord, because: string | null): Lack {
+  const all = listPlanned(view, job).map((one) => {
+    const component = one.spec.component?.name ?? "";
+    const lack = waitsForResources(view, one, because);
+    return { ...lack, component, demand: `${component} needs ${describeDemand(one.spec)}` };
+  });
+  const lacking = all.filter(({ available, needed }) => available < needed.nodes);
+  const last = lacking.pop();
+  if (last !== undefined) {
+    const { demand: _, ...lack } = last;
+    const others = lacking.map(
+      ({ demand, available }) => `component ${demand} (${available} available now); `,
+    );
+    return { ...lack, summary: `${others.join("")}component ${lack.component} ${lack.summary}` };
+  }
+  const fits = placeJob(view, draftBeside(view), job, job.attempts + 1).kind === "placed";
+  const nodes = all.reduce((sum, { needed }) => sum + needed.nodes, 0);
+  return {
+    kind: "resources",
+    summary: fits
+      ? `all components fit now: ${STARTS_NEXT}`
+      : `its components do not fit together now: ${all.map(({ demand }) => demand).join("; ")}`,
+    needed: { ...demandOf(job.spec), nodes },
+    available: fits ? nodes : 0,
+    nodes: [],
+    because,
+  };
+}
+
+const STARTS_NEXT = "it starts next, unless an earlier job in the queue takes the nodes";
+
+function waitsForResources(view: StateView, job: JobRecord, because: string | null): Lack {
   const { spec } = job;
   const all = [...draftBeside(view).groups(job)].map((group) => filterGroup(group, job)).toSorted(byUse);
   const inPool = nearestToFit(
@@ -405,8 +451,7 @@ function summarise(
     (spec.pool === DEFAULT_POOL ? "" : ` of pool ${spec.pool}`) +
     (domain === "" ? "" : ` labelled ${domain}`);
   const fit = `${available} of ${count(inPool, "node")}${where} ${available === 1 ? "fits" : "fit"} now`;
-  if (available >= spec.nodeCount)
-    return `${needs}; ${fit}: it starts next, unless an earlier job in the queue takes the nodes`;
+  if (available >= spec.nodeCount) return `${needs}; ${fit}: ${STARTS_NEXT}`;
   return `${needs}; ${fit}${obstacles && `: ${obstacles}`}`;
 }
 

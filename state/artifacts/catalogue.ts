@@ -18,6 +18,7 @@ import { namedNodes } from "./holders.ts";
 import { canHold } from "./placement.ts";
 import { allRetainedUntil, isFinished, lastCheckpoints, retainedUntil } from "./retention.ts";
 import { withoutNamedData } from "../../model/data/project-data.ts";
+import { nameComponent } from "../../model/job/components.ts";
 
 export type ArtifactKind = "code" | "environment" | "data set" | "items" | "checkpoint" | "results" | "logs";
 
@@ -234,12 +235,13 @@ export function* ofJob(view: StateView, job: JobSummary, now: number): Generator
 export function* ofSpec(job: JobId, spec: Partial<JobSpec>): Generator<Artifact> {
   const { code, items, data = [], uploadedEnvironment, workspace } = spec;
   const owner = { workspace, job };
-  if (code) yield stored(code, "code", `the code of job ${job}`, owner);
+  const whole = spec.component?.main ?? job;
+  if (code) yield stored(code, "code", `the code of job ${whole}`, owner);
   if (items?.content) yield stored(items.content, "items", `the items of job ${job}`, owner);
   for (const { name, content } of data)
-    if (content) yield stored(content, "data set", `the data set ${name} of job ${job}`, owner);
+    if (content) yield stored(content, "data set", `the data set ${name} of job ${whole}`, owner);
   for (const { content } of uploadedEnvironment?.folders ?? [])
-    yield stored({ ...content, tree: true }, "environment", `the environment of job ${job}`, owner);
+    yield stored({ ...content, tree: true }, "environment", `the environment of job ${whole}`, owner);
 }
 
 function* resultsOf(
@@ -322,7 +324,7 @@ function results({ jobs, files }: StateView, part: ResultPart, isInput: boolean)
   return {
     id,
     kind: "results",
-    title: `the logs and results of job ${job} (attempt ${attempt} on ${node})`,
+    title: `the logs and results of job ${spec ? nameComponent({ id: job, spec }) : job} (attempt ${attempt} on ${node})`,
     workspace: spec?.workspace,
     job,
     bytes: part.bytes ?? 0,

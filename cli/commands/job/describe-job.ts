@@ -149,9 +149,9 @@ function adviceFor({ evictions, ranMs, poolEvictions, poolRanMs, saveMs, saveGap
 
 /** What each of the nodes lacks. */
 export function describeWait(wait: NonNullable<Job["wait"]>, width = Infinity): string {
-  const { nodesNeeded, nodesAvailable, nodes } = wait;
+  const { nodesNeeded, nodesAvailable, nodes, component } = wait;
   const rows = nodes.map(({ node, fits, reason }) => [node, fits ? "yes" : "no", reason]);
-  const needs = `The job needs ${nodesNeeded} ${nodesNeeded === 1 ? "node" : "nodes"}`;
+  const needs = `${component ? `Component ${component}` : "The job"} needs ${nodesNeeded} ${nodesNeeded === 1 ? "node" : "nodes"}`;
   const have = `${nodesAvailable} ${nodesAvailable === 1 ? "is" : "are"} available now`;
   return `${needs}; ${have}:\n${table(["NODE", "FITS", "WHY"], rows, width)}`;
 }

@@ -74,7 +74,10 @@ export function addFilesCommand(group: Command, bind: Bind): void {
       ]);
       await present(cli, options, list, (width) => table(headings, rows, width));
       if (list.length > 0 && options.output === "table")
-        note(cli, `To fetch them: gpumesh job files get ${id}${repeatChoice(options)}`);
+        note(
+          cli,
+          `To fetch them: gpumesh job files get ${word?.includes("+") ? word : id}${repeatChoice(options)}`,
+        );
       return isWhole || list.length > 0 ? EXIT.ok : EXIT.failed;
     }),
   );

@@ -27,6 +27,7 @@ import { presentAdvice } from "./present-advice.ts";
 import { describeTaskStates, nextOf } from "./present-array.ts";
 import { presentWait } from "./present-job.ts";
 import { validateJob } from "./submit-calls.ts";
+import { findMain } from "../../../state/components.ts";
 
 /** The calls that ask the scheduler what it would do. */
 export function explainCalls(decide: Decide) {
@@ -37,7 +38,9 @@ export function explainCalls(decide: Decide) {
     user: Principal,
   ): Promise<Explanation> => {
     const store = await freshStore(context);
-    const [view, found] = [store.view(), findAny(store, request.jobId)];
+    const [view, named] = [store.view(), findAny(store, request.jobId)];
+    // A component waits for whatever its job waits for.
+    const found = "together" in named || named.state.kind !== "queued" ? named : findMain(view, named);
     const now = context.now();
     const { state: outcome = "", reason: summary = "", wait = null } = presentAny(view, found, context);
     const job = "together" in found ? nextOf(view, found) : found;
@@ -168,6 +171,6 @@ function placeOf(
 ): Pick<Explanation, "alternative" | "nodes" | "preempts"> {
   const { alternative = 0 } = decision;
   return decision.kind === "starts"
-    ? { alternative, nodes: decision.parts.map(({ node }) => node) }
+    ? { alternative, nodes: [...new Set(decision.parts.map(({ node }) => node))] }
     : { alternative, nodes: [...decision.nodes], preempts: [...decision.victims] };
 }

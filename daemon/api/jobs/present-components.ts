@@ -40,7 +40,8 @@ export function presentComponents(
     };
   };
   const own = show(found);
-  if (isSidecar(found)) return { ...own.job, component: own.component };
+  // The checkpoint is that of the whole.
+  if (isSidecar(found)) return { ...own.job, checkpoint: null, component: own.component };
   const { gpus: _, ...whole } = presentWhole(own, listRecords(view, found).slice(1).map(show));
   return { ...whole, ...defined({ gpus: countAllGpus(view, found) }) };
 }

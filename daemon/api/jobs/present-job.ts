@@ -192,9 +192,16 @@ export function presentWait({
   needed,
   available,
   nodes,
+  component,
 }: Extract<WaitReason, { readonly kind: "resources" }>): Wait {
   const fits = nodes.map((node) => ({ ...node }));
-  return { summary, nodesNeeded: needed.nodes, nodesAvailable: available, nodes: fits };
+  return {
+    summary,
+    nodesNeeded: needed.nodes,
+    nodesAvailable: available,
+    nodes: fits,
+    ...defined({ component }),
+  };
 }
 
 function timesOf(record: JobRecord): { readonly startedAt: number; readonly endedAt: number } {

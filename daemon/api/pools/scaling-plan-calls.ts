@@ -13,6 +13,7 @@ import { freshStore, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { validateJob } from "../jobs/submit-calls.ts";
 import { planNamed } from "./plan-calls.ts";
+import { listComponents } from "../../../model/job/components.ts";
 
 /** Of a longer array, only the first jobs count. */
 const MEMBERS_MAX = 1_000;
@@ -30,7 +31,11 @@ export const planPoolBy =
     if (verdict !== null) {
       const { array, spec } = verdict;
       const first = asSubmitted(view, spec, user.name, now);
-      if (!alternativesOf(first).some((job) => job.spec.pool === plan.pool))
+      if (
+        !alternativesOf(first)
+          .flatMap((job) => listComponents(job.spec))
+          .some(({ pool }) => pool === plan.pool)
+      )
         throw new CallError(
           status.INVALID_ARGUMENT,
           `the job is for pool ${spec.pool}, not ${plan.pool}: set "pool: ${plan.pool}" in the job file, or run gpumesh pool plan ${spec.pool}`,

@@ -9,6 +9,7 @@ import { runsUntil } from "../../../model/job/time-limits.ts";
 import type { StateView } from "../../../state/state-view.ts";
 import { freeFor, gpusFor, type FreeCapacity } from "../../../state/planning/free-capacity.ts";
 import type { Filter } from "../filter.ts";
+import { nameComponent } from "../../../model/job/components.ts";
 
 /** An explanation names at most this many holders, and counts the rest. */
 const HOLDERS_LISTED_MAX = 3;
@@ -152,7 +153,7 @@ function describeHolder(id: JobId, view: StateView, hasTime: boolean): string {
   const notes = [job.submittedBy, String(job.spec.priority)];
   if (until !== null) notes.push(`until ${formatInstant(until)} at the latest`);
   if (job.state.kind === "queued") notes.push("queued with a reservation");
-  return `job ${id} (${notes.join(", ")})`;
+  return `job ${nameComponent(job)} (${notes.join(", ")})`;
 }
 
 function gpus(count: number): string {

@@ -13,6 +13,11 @@ export interface Wait {
   'nodesNeeded'?: (number);
   'nodesAvailable'?: (number);
   'nodes'?: (_gpumesh_v1_NodeWait)[];
+  /**
+   * In a job with components: the one that the nodes are about.
+   */
+  'component'?: (string);
+  '_component'?: "component";
 }
 
 /**
@@ -26,4 +31,9 @@ export interface Wait__Output {
   'nodesNeeded': (number);
   'nodesAvailable': (number);
   'nodes': (_gpumesh_v1_NodeWait__Output)[];
+  /**
+   * In a job with components: the one that the nodes are about.
+   */
+  'component'?: (string);
+  '_component'?: "component";
 }
