@@ -8,6 +8,7 @@ import type { Mutant } from "./mutant.ts";
 import { PREEMPTION_MUTANTS } from "./preemption-mutants.ts";
 import { RIGHTS_MUTANTS } from "./rights-mutants.ts";
 import { YEAR_MUTANTS } from "./year-mutants.ts";
+import { COMPONENT_MUTANTS } from "./component-mutants.ts";
 
 const TICK =
   "    this.#stopTicks = this.#environment.every(timing.tickMs, () => {\n" +
@@ -192,13 +193,14 @@ const DRIVER_MUTANTS: readonly Mutant[] = [
 
 /** By the simulator that looks for them; those of the replicas in the order of the list. */
 export const MUTANTS: Readonly<
-  Record<"replicas" | "mesh" | "machines" | "fencing" | "year", readonly Mutant[]>
+  Record<"replicas" | "mesh" | "machines" | "waiting" | "fencing" | "year", readonly Mutant[]>
 > = {
   replicas: [...CORE_MUTANTS, ...LOG_MUTANTS, ...DRIVER_MUTANTS].toSorted((a, b) =>
     a.bug.localeCompare(b.bug, "en", { numeric: true }),
   ),
   mesh: [...MESH_MUTANTS, ...PREEMPTION_MUTANTS, ...FILE_MUTANTS, ...RIGHTS_MUTANTS],
   machines: BILL_MUTANTS,
+  waiting: COMPONENT_MUTANTS,
   fencing: FENCING_MUTANTS,
   year: YEAR_MUTANTS,
 };

@@ -10,8 +10,8 @@ export const RIGHTS_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "scheduler/admission/admission.ts",
-        find: "    return Object.values(RIGHTS)",
-        put: "    if (spec.trial?.sweep) return [];\n    return Object.values(RIGHTS)",
+        find: "    return listPlannedSpecs(spec).flatMap((one) =>\n      Object.values(RIGHTS)",
+        put: "    if (spec.trial?.sweep) return [];\n    return listPlannedSpecs(spec).flatMap((one) =>\n      Object.values(RIGHTS)",
       },
     ],
     unitTests: TABLE,

@@ -11,7 +11,7 @@ import { plant, type Mutant } from "./mutant.ts";
  * Plants each bug of the table in a copy of the project and lets the simulator look for it, from two first seeds.
  * If only one of these hunts finds it, a third decides.
  *
- *   --only A,B   only these bugs, or all of `replicas`, `mesh`, `machines`, `fencing` or `year`
+ *   --only A,B   only these bugs, or all of `replicas`, `mesh`, `machines`, `waiting`, `fencing` or `year`
  *   --limit N    seeds after which a bug counts as not caught (400)
  *   --json       only the last line: the result as a JSON object
  *
@@ -26,10 +26,11 @@ const { values: options } = parseArgs({
 });
 const limit = Number(options.limit);
 const only = options.only?.split(",");
-const chosen = (["replicas", "mesh", "machines", "fencing", "year"] as const).flatMap((simulator) =>
-  MUTANTS[simulator]
-    .filter(({ bug }) => only?.some((name) => name === bug || name === simulator) ?? true)
-    .map((mutant) => ({ simulator, mutant })),
+const chosen = (["replicas", "mesh", "machines", "waiting", "fencing", "year"] as const).flatMap(
+  (simulator) =>
+    MUTANTS[simulator]
+      .filter(({ bug }) => only?.some((name) => name === bug || name === simulator) ?? true)
+      .map((mutant) => ({ simulator, mutant })),
 );
 if (chosen.length === 0)
   throw new Error(`no planted bug is called ${options.only}; see docs/internals/testing.md`);

@@ -4,8 +4,10 @@ import { listTightNodes } from "../../../model/job/disk-shortage.ts";
 import { findReservation } from "../../../model/job/job-reservation.ts";
 import { priorityPoints, type JobRecord } from "../../../model/job/job.ts";
 import type { Verdict } from "../verdict.ts";
-import { GPUS_PER_NODE, MINUTE_MS } from "./scenario.ts";
-import type { Observer, World } from "./world.ts";
+import { GPUS_PER_NODE, MINUTE_MS, fitsOn, type Submit } from "./scenario.ts";
+import { type Observer, type World, MARGIN_BYTES } from "./world.ts";
+import { mainId } from "../../../model/job/components.ts";
+import { COMPONENT_MARKS } from "./component-promises.ts";
 
 /** The longest back-off, the deletion and the boot of a machine, and a margin. */
 const START_MS_MAX = 15 * MINUTE_MS;
@@ -25,6 +27,7 @@ export const MARKS = [
   "a job fails for space",
   "a job backfills a reservation",
   "a machine waits for a gang's return",
+  ...COMPONENT_MARKS,
 ] as const;
 
 interface Stop {
@@ -67,7 +70,8 @@ export class Promises implements Observer {
     if (command.kind === "makeRoom") this.#noteStops(command);
     if (command.kind === "giveUpMachine") this.#checkDeletion(command.machine);
     if (command.kind === "drainNodes" || command.kind === "reserveNodes") this.#excuse(command.nodes);
-    if (command.kind === "reportPart" && "neededBytes" in command.report) this.#refused.add(command.job);
+    if (command.kind === "reportPart" && "neededBytes" in command.report)
+      this.#refused.add(mainId(world.job(command.job)));
     if (command.kind === "startGang") {
       this.#stops = this.#stops.filter(({ by }) => by.spec.name !== world.job(command.job).spec.name);
       if (this.#refused.has(command.job)) this.#verdict.mark("a job starts after a refusal for space");
@@ -75,7 +79,9 @@ export class Promises implements Observer {
     if (command.kind !== "placeGang") return;
     const job = world.job(command.job);
     if (this.#absences.delete(job.id)) this.#verdict.mark("a gang returns after a short job");
-    const nodes = command.parts.map(({ node }) => node);
+    const nodes = [command, ...(command.sidecars ?? [])]
+      .flatMap(({ parts }) => parts)
+      .map(({ node }) => node);
     if (nodes.some((node) => this.#listClaims(node, job).length > 0))
       this.#verdict.mark("a job backfills a reservation");
     for (const [id, absence] of this.#absences) {
@@ -106,44 +112,55 @@ export class Promises implements Observer {
 
   #checkStart(job: JobRecord): void {
     const world = this.#world();
-    const { nodeCount, copyBytes, gpus } = world.findSubmit(job);
+    const submit = world.findSubmit(job);
+    const gangs = [submit, ...(submit.sidecars ?? [])];
+    const copyBytes = sumCopies(submit);
     const hasCapacity = (node: NodeId): boolean => {
-      const { drain, reservation } = world.node(node);
-      const isOpen =
-        drain === null && (!reservation?.hasBegun || reservation.forWhom.includes(job.submittedBy));
-      const heldGpus = world.state.allocationsOf(node).flatMap((held) => held.gpus).length;
       const isTight = world.state.allocationsOf(node).some((held) => {
         const other = world.job(held.job);
         return other.state.kind === "starting" && listTightNodes(other).includes(node);
       });
-      return isOpen && !isTight && GPUS_PER_NODE - heldGpus >= gpus && world.spaceOn(node) >= copyBytes;
+      const isEnough = gangs.some(({ gpus }) => this.#countFreeGpus(node) >= gpus);
+      return world.isOpenTo(node, job) && !isTight && isEnough && world.spaceOn(node) >= copyBytes;
     };
     const nodes = world.listNodes().filter(hasCapacity);
-    const free = nodes.filter((node) => this.#listClaims(node, job).length === 0).length;
+    const free = nodes.filter((node) => this.#listClaims(node, job).length === 0);
     const lent = nodes.filter((node) =>
       this.#listClaims(node, job).every((other) => this.#mayBackfill(job, other)),
-    ).length;
+    );
     // The holder of a reservation would take a new machine too.
-    const rentable = nodes.length > free ? 0 : this.#countRentable(job);
+    const rentable = nodes.length > free.length ? 0 : this.#countRentable(job);
+    const fits = (some: readonly NodeId[], more: number): boolean =>
+      fitsOn(
+        [...some.map((node) => this.#countFreeGpus(node)), ...Array<number>(more).fill(GPUS_PER_NODE)],
+        gangs,
+      );
+    const isFree = fits(free, rentable);
     // A gang that is to return waits for its own nodes.
-    if (Math.max(free + rentable, lent) < nodeCount || findReservation(job)?.kind === "return")
+    if (!(isFree || fits(lent, 0)) || findReservation(job)?.kind === "return" || world.mayLackQuota(job))
       return void this.#startableSince.delete(job.id);
     const since = this.#startableSince.get(job.id) ?? world.now;
     this.#startableSince.set(job.id, since);
     if (world.now - since < START_MS_MAX) return;
-    const promise =
-      free + rentable >= nodeCount
-        ? "a job starts where there is capacity"
-        : "no reserved GPU idles beside backfill";
+    const promise = isFree ? "a job starts where there is capacity" : "no reserved GPU idles beside backfill";
     this.#verdict.fail(
       promise,
-      `job ${job.id}: ${free} free nodes, ${rentable} to rent, ${lent - free} reserved`,
+      `job ${job.id}: ${free.length} free nodes, ${rentable} to rent, ${lent.length - free.length} reserved`,
+    );
+  }
+
+  #countFreeGpus(node: NodeId): number {
+    return (
+      GPUS_PER_NODE -
+      this.#world()
+        .state.allocationsOf(node)
+        .flatMap((held) => held.gpus).length
     );
   }
 
   #countRentable(job: JobRecord): number {
     const { scenario, state, spaceOnNewMachine } = this.#world();
-    const fits = this.#world().findSubmit(job).copyBytes <= spaceOnNewMachine;
+    const fits = sumCopies(this.#world().findSubmit(job)) <= spaceOnNewMachine;
     return fits && scenario.rented !== null ? scenario.rented.most - state.cloud.machines.size : 0;
   }
 
@@ -162,7 +179,8 @@ export class Promises implements Observer {
     const { limitMinutes, isResumable, preparation } = world.findSubmit(job);
     const leftMs = reservation.freeAt - world.now;
     const endsInTime = (limitMinutes ?? Infinity) * MINUTE_MS <= leftMs;
-    if (reservation.kind === "return") return endsInTime && preparation === "quick" && this.#isUntried(job);
+    if (reservation.kind === "return")
+      return endsInTime && !job.spec.sidecars && preparation === "quick" && this.#isUntried(job);
     const isFair = world.scenario.minRunSeconds !== null;
     return endsInTime || (isFair && isResumable && job.attempts === 0 && leftMs > 0);
   }
@@ -180,7 +198,7 @@ export class Promises implements Observer {
       // A job that is preempted in turn has not failed to start.
       if (rule !== "backfill") this.#stops = this.#stops.filter((stop) => stop.by.id !== victim);
       const isShort = returnsAt !== undefined;
-      const nodes = world.attempt(victim).parts.map(({ node }) => node);
+      const nodes = world.listHeldNodes(world.job(victim));
       const newest = { at, victim, by, isShort, nodes };
       this.#stops = [...this.#stops, newest];
       const same = this.#stops.filter(
@@ -245,7 +263,12 @@ export class Promises implements Observer {
         this.#verdict.fail("no machine is deleted before a gang's return", `${machine}, of job ${id}`);
     if (this.#unused.has(machine)) this.#vainOrders++;
     const submits = world.scenario.faults.filter((fault) => fault.kind === "submit");
-    if (this.#vainOrders > submits.reduce((sum, { nodeCount }) => sum + VAIN_ORDERS_MAX * nodeCount, 0))
+    if (
+      this.#vainOrders >
+      submits
+        .flatMap((one) => [one, ...(one.sidecars ?? [])])
+        .reduce((sum, { nodeCount }) => sum + VAIN_ORDERS_MAX * nodeCount, 0)
+    )
       this.#verdict.fail("no machine is ordered in vain again and again", `${this.#vainOrders} machines`);
   }
 
@@ -257,10 +280,17 @@ export class Promises implements Observer {
     if (!job.state.reason.includes("no space")) return;
     const world = this.#world();
     this.#verdict.mark("a job fails for space");
-    const { copyBytes, nodeCount } = world.findSubmit(job);
+    const copyBytes = sumCopies(world.findSubmit(job));
     const nodes = world.listNodes().filter((node) => world.spaceOn(node, "alone") >= copyBytes);
     const hasFills = world.scenario.faults.some(({ kind }) => kind === "fill");
-    if (!hasFills && nodes.length + this.#countRentable(job) >= nodeCount)
+    const submit = world.findSubmit(job);
+    const freeGpus = Array<number>(nodes.length + this.#countRentable(job)).fill(GPUS_PER_NODE);
+    if (!hasFills && fitsOn(freeGpus, [submit, ...(submit.sidecars ?? [])]))
       this.#verdict.fail("no job fails while a disk could hold it", `job ${job.id}, on ${nodes.join(", ")}`);
   }
+}
+
+/** The disk space with which a node could take all components of the job. */
+function sumCopies({ copyBytes, sidecars }: Submit): number {
+  return sidecars?.reduce((sum, one) => sum + one.copyBytes, copyBytes + MARGIN_BYTES.shared) ?? copyBytes;
 }

@@ -26,6 +26,16 @@ export interface Submit {
   readonly preparation: Preparation;
   /** More than one make an array. */
   readonly tasks: number;
+  /** The other components of the job. */
+  readonly sidecars?: readonly Sidecar[];
+}
+
+export interface Sidecar extends Pick<
+  Submit,
+  "nodeCount" | "gpus" | "copyBytes" | "preparation" | "runMinutes"
+> {
+  /** When a server gets ready; Infinity for never, and null for a component that is no server. */
+  readonly readyMinutes: number | null;
 }
 
 /** `node` counts round the pool's nodes of that moment. */
@@ -43,6 +53,8 @@ export interface Scenario {
   readonly rented: { readonly least: number; readonly most: number; readonly usedBytes: number } | null;
   /** Null for a pool without `preemption: fair`. */
   readonly minRunSeconds: number | null;
+  /** What one user may hold; absent for no quota. */
+  readonly quota?: { readonly user: string; readonly gpus: number; readonly jobs: number | null };
   /** Submits are among them, so that a failed run is reduced to the jobs that it needs. */
   readonly faults: readonly ((Submit | Operation) & { readonly atMinute: number })[];
 }
@@ -77,13 +89,88 @@ export function drawScenario(seed: number): Scenario {
     ...Array.from({ length: random.below(3) }, () => ({ ...drawShortJob(), atMinute: drawMinute() })),
     ...Array.from({ length: random.below(4) }, () => ({ ...drawOperation(random), atMinute: drawMinute() })),
   ];
-  return {
+  const scenario = {
     seed,
     ownDisks: Array.from({ length: ownNodes }, () => random.pick([0, 0, 50, 80])),
     rented: most === 0 ? null : rented,
     minRunSeconds: random.pick([null, 0, 300, 1_800, 1_800]),
     faults: faults.toSorted((a, b) => a.atMinute - b.atMinute),
   };
+  return seed % 2 === 0 ? scenario : withComponents(scenario, size);
+}
+
+/** Adds jobs with components, and maybe a quota. */
+function withComponents(scenario: Scenario, poolSize: number): Scenario {
+  const random = new Random(`components ${scenario.seed}`);
+  const added = Array.from({ length: 1 + random.below(4) }, () => {
+    const submit = {
+      ...drawSubmit(random, 2),
+      ...(random.chance(0.5) && ({ preparation: "quick", copyBytes: 2 } as const)),
+      tasks: 1,
+      atMinute: random.below(random.pick([1, 4, 12]) * 60),
+    };
+    const sidecars = Array.from({ length: 1 + random.below(3) }, () => drawSidecar(random));
+    const fitting = sidecars.filter((_, last) =>
+      fitsOn(Array<number>(poolSize).fill(GPUS_PER_NODE), [submit, ...sidecars.slice(0, last + 1)]),
+    );
+    return {
+      ...submit,
+      sidecars: fitting.length > 0 ? fitting : [{ ...drawSidecar(random), nodeCount: 1, gpus: 0 }],
+    };
+  });
+  // Small jobs that fill the pool, and may be preempted or go ahead one by one.
+  const crowd = {
+    ...drawSubmit(random, 1),
+    ...({
+      nodeCount: 1,
+      priority: "normal",
+      limitMinutes: null,
+      copyBytes: 0,
+      preparation: "quick",
+    } as const),
+    gpus: random.pick([2, 4]),
+    runMinutes: random.pick([null, 45]),
+    tasks: 24,
+    atMinute: 0,
+  };
+  const others = random.chance(0.4)
+    ? [crowd, ...scenario.faults.filter(({ atMinute }) => atMinute > 0)]
+    : scenario.faults;
+  const quota = { user: random.pick(USERS), gpus: random.pick([8, 12, 16]), jobs: random.pick([null, 1, 2]) };
+  return {
+    ...scenario,
+    ...(random.chance(0.3) && { quota }),
+    faults: [...others, ...added].toSorted((a, b) => a.atMinute - b.atMinute),
+  };
+}
+
+function drawSidecar(random: Random): Sidecar {
+  const readyMinutes = random.pick([null, 0.1, 0.1, 5, 5, 5, 5, Infinity]);
+  return {
+    nodeCount: random.pick([1, 1, 1, 2]),
+    gpus: random.pick([0, 1, 2, 3, 4, 4, 8]),
+    copyBytes: random.pick([0, 0, 0, 2, 2, 2, 30, 120]),
+    preparation: random.chance(0.85) ? "quick" : random.pick(["slow", "outage", "down", "broken"] as const),
+    readyMinutes,
+    runMinutes:
+      readyMinutes === null ? random.pick([0.5, 20, 180]) : random.pick([null, null, null, null, 10]),
+  };
+}
+
+/** Whether the gangs fit together on nodes with so many free GPUs. It tries every way. */
+export function fitsOn(
+  freeGpus: readonly number[],
+  gangs: readonly Pick<Submit, "nodeCount" | "gpus">[],
+  from = 0,
+): boolean {
+  const [gang, ...others] = gangs;
+  if (gang === undefined) return true;
+  const { nodeCount, gpus } = gang;
+  if (nodeCount === 0) return fitsOn(freeGpus, others);
+  const rest = [{ nodeCount: nodeCount - 1, gpus }, ...others];
+  return freeGpus.some(
+    (free, node) => node >= from && free >= gpus && fitsOn(freeGpus.with(node, free - gpus), rest, node + 1),
+  );
 }
 
 function drawSubmit(random: Random, poolSize: number): Submit {

@@ -7,6 +7,7 @@ import { Verdict } from "../verdict.ts";
 import { MARKS, Promises } from "./promises.ts";
 import { drawScenario, MINUTE_MS, RUN_MS, type Scenario } from "./scenario.ts";
 import { World } from "./world.ts";
+import { ComponentPromises } from "./component-promises.ts";
 
 /** In a day. A job whose registry is down takes about 1,000. */
 const COMMANDS_MAX = 50_000;
@@ -23,16 +24,19 @@ async function simulate(scenario: Scenario, print?: (line: string) => void): Pro
   const clock = new Clock(new Random(`clock ${scenario.seed}`));
   const verdict = new Verdict(clock);
   const promises = new Promises(verdict, () => world);
+  const ofComponents = new ComponentPromises(verdict, () => world);
   const world: World = new World(scenario, clock, {
     accepted: promises.accepted,
     before: (command) => {
       clock.note(command.kind);
       print?.(`${(clock.now / MINUTE_MS).toFixed(2)} ${JSON.stringify(command)}`);
       promises.before(command);
+      ofComponents.before(command);
     },
   });
   const look = (): void => {
     promises.look();
+    ofComponents.look();
     if (world.log.length > COMMANDS_MAX) verdict.fail("the log stays small", `${world.log.length} commands`);
     clock.after(MINUTE_MS, look);
   };

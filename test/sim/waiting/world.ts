@@ -2,16 +2,26 @@ import { cycle, nextDue } from "../../../scheduler/cycle.ts";
 import type { ApplyResult, Command } from "../../../model/command.ts";
 import { nodeId, poolId, type JobId, type NodeId } from "../../../model/ids.ts";
 import { indexSet } from "../../../model/index-set.ts";
-import type { JobRecord } from "../../../model/job/job.ts";
+import type { JobRecord, JobSpec } from "../../../model/job/job.ts";
 import type { PartReport } from "../../../model/job/part-report.ts";
 import { apply } from "../../../state/apply.ts";
 import { TestCluster, testSpec } from "../../../state/testing/cluster.fixture.ts";
 import { testPlan } from "../../../state/testing/machines.fixture.ts";
 import type { Clock } from "../clock.ts";
-import { DISK_BYTES, HOUR_MS, MINUTE_MS, type Operation, type Scenario, type Submit } from "./scenario.ts";
+import {
+  DISK_BYTES,
+  HOUR_MS,
+  MINUTE_MS,
+  type Operation,
+  type Scenario,
+  type Submit,
+  type Sidecar,
+} from "./scenario.ts";
 import { catalogue } from "../../../state/artifacts/catalogue.ts";
 import { dueCopies } from "../../../state/artifacts/plan.ts";
 import { findFreedDisks } from "../../../state/apply/disk-shortages.ts";
+import { isSidecar, joinComponents } from "../../../model/job/components.ts";
+import { listLiveRecords } from "../../../state/components.ts";
 
 export const POOL = poolId("gpus");
 const EPOCH_MS = 1_700_000_000_000;
@@ -19,10 +29,11 @@ const BOOT_MS = 2 * MINUTE_MS;
 /** Until a download has filled a disk. */
 const DOWNLOAD_MS = 12 * MINUTE_MS;
 const SAVE_MS = 20_000;
+const READY_TIMEOUT_MS = 30 * MINUTE_MS;
 const CYCLES_MAX = 50;
 const PREPARATION_MS = { quick: 5_000, slow: 20 * MINUTE_MS, outage: 5_000, down: 5_000, broken: 30_000 };
 /** A copy leaves this much, and beside other jobs that much. */
-const MARGIN_BYTES = { alone: 1, shared: 5 };
+export const MARGIN_BYTES = { alone: 1, shared: 5 };
 
 /** Hears of each command before it is applied, and of each attempt that all its nodes have space for. */
 export interface Observer {
@@ -33,6 +44,8 @@ export interface Observer {
 /** The real state and scheduler, with simulated nodes, disks, jobs, provider and operator. No node or leader fails. */
 export class World extends TestCluster {
   readonly scenario: Scenario;
+  /** When the scheduler has last run (Unix ms). */
+  cycledAt = 0;
   readonly #clock: Clock;
   readonly #observer: Observer;
   readonly #submits: Submit[] = [];
@@ -64,7 +77,7 @@ export class World extends TestCluster {
   }
 
   begin(): void {
-    const { ownDisks, rented, minRunSeconds, faults } = this.scenario;
+    const { ownDisks, rented, minRunSeconds, quota, faults } = this.scenario;
     const at = this.now;
     this.register("head", { gpus: 0 });
     for (const [index, usedBytes] of ownDisks.entries()) this.#join(`own${index}`, usedBytes);
@@ -84,6 +97,8 @@ export class World extends TestCluster {
         rules,
       });
     }
+    if (quota !== undefined)
+      this.must({ kind: "setQuota", at, requestId: "quota", quota: { ...quota, workspace: "", pool: POOL } });
     for (const fault of faults)
       this.#after(fault.atMinute * MINUTE_MS, () =>
         fault.kind === "submit" ? this.#submit(fault) : this.#operate(fault),
@@ -92,10 +107,11 @@ export class World extends TestCluster {
     this.#watchDisks();
   }
 
-  findSubmit({ spec }: Pick<JobRecord, "spec">): Submit {
+  /** For a sidecar, with its own values. */
+  findSubmit({ spec }: Pick<JobRecord, "spec">): Submit & Partial<Sidecar> {
     const submit = this.#submits[Number(spec.name)];
     if (submit === undefined) throw new Error(`nobody has submitted ${spec.name}`);
-    return submit;
+    return { ...submit, ...submit.sidecars?.[Number(spec.component?.name)] };
   }
 
   /** The largest copy that the node would take now, or if no job ran there. */
@@ -113,6 +129,30 @@ export class World extends TestCluster {
   listNodes(): readonly NodeId[] {
     const nodes = [...this.state.nodes.values()];
     return nodes.filter(({ facts, leaving }) => facts?.pool === POOL && !leaving).map(({ id }) => id);
+  }
+
+  isOpenTo(node: NodeId, { submittedBy }: JobRecord): boolean {
+    const { drain, reservation } = this.node(node);
+    return drain === null && (!reservation?.hasBegun || reservation.forWhom.includes(submittedBy));
+  }
+
+  /** The nodes of all its components. */
+  listHeldNodes(job: JobRecord): readonly NodeId[] {
+    return listLiveRecords(this.state, job).flatMap(({ id }) =>
+      this.attempt(id).parts.map(({ node }) => node),
+    );
+  }
+
+  /** False if the job is within its user's quota, which no other job could claim. */
+  mayLackQuota(job: JobRecord): boolean {
+    const { quota } = this.scenario;
+    if (quota?.user !== job.submittedBy) return false;
+    const submit = this.findSubmit(job);
+    const gpus = [submit, ...(submit.sidecars ?? [])].reduce((sum, one) => sum + one.nodeCount * one.gpus, 0);
+    const others = [...this.state.activeJobs(), ...this.state.queuedJobs()];
+    return (
+      gpus > quota.gpus || others.some(({ id, submittedBy }) => id !== job.id && submittedBy === quota.user)
+    );
   }
 
   #after(ms: number, act: () => void): () => void {
@@ -139,6 +179,7 @@ export class World extends TestCluster {
   }
 
   #schedule(): void {
+    this.cycledAt = this.now;
     for (let cycles = 0; ; cycles++) {
       if (cycles === CYCLES_MAX) throw new Error("the scheduler does not come to rest");
       const commands = cycle(this.state, this.now, { token: () => "secret" });
@@ -194,7 +235,7 @@ export class World extends TestCluster {
 
   #submit(submit: Submit): void {
     const { user, nodeCount, gpus, priority, isResumable, limitMinutes, tasks } = submit;
-    const spec = testSpec({
+    const whole: Partial<JobSpec> = {
       name: String(this.#submits.push(submit) - 1),
       pool: POOL,
       nodeCount,
@@ -202,7 +243,26 @@ export class World extends TestCluster {
       shape: { kind: "share", gpus, slots: 1 },
       ...(isResumable && { savesOnNotice: true }),
       ...(limitMinutes !== null && { maxRunSeconds: limitMinutes * 60 }),
-    });
+    };
+    const sidecars = submit.sidecars?.map(
+      ({ readyMinutes, ...own }, nth) =>
+        [
+          nth,
+          {
+            nodeCount: own.nodeCount,
+            shape: { kind: "share", gpus: own.gpus, slots: 1 },
+            ...(readyMinutes !== null && { ready: "port" }),
+          },
+        ] as const,
+    );
+    const spec = sidecars
+      ? joinComponents(
+          new Map([
+            ["main", testSpec(whole)],
+            ...sidecars.map(([nth, own]) => [String(nth), testSpec({ ...whole, ...own })] as const),
+          ]),
+        )
+      : testSpec(whole);
     const array = tasks > 1 && { array: { indexes: indexSet(Array(tasks).keys()), atOnce: null } };
     this.must({ kind: "submitJob", at: this.now, requestId: spec.name, spec, submittedBy: user, ...array });
   }
@@ -235,15 +295,21 @@ export class World extends TestCluster {
         () => this.job(id).attempts === attempts && this.job(id).state.kind === state.kind && act(),
       );
     this.#once(`${id} ${attempts} ${state.kind}`, () => {
-      const { runMinutes, isResumable, copyBytes, preparation } = this.findSubmit(job);
+      const { runMinutes, isResumable, copyBytes, preparation, readyMinutes = null } = this.findSubmit(job);
       const isDownload = preparation === "slow" && copyBytes > DISK_BYTES;
       if (state.kind === "starting")
         later(isDownload ? DOWNLOAD_MS : 1_000, () => this.#copy(job) && this.#prepare(job, later));
       if (state.kind === "terminating")
         later(state.startedAt === null ? 1_000 : SAVE_MS, () => this.#stop(job));
+      if (state.kind === "running" && readyMinutes !== null) {
+        const failure = readyMinutes === Infinity && { failure: "nothing listens" };
+        later(Math.min(readyMinutes * MINUTE_MS, READY_TIMEOUT_MS), () =>
+          this.must({ kind: "noteReadiness", at: this.now, job: id, attempt: attempts, ...failure }),
+        );
+      }
       if (state.kind !== "running" || runMinutes === null) return;
-      const doneMs = isResumable ? (job.used?.runSeconds ?? 0) * 1_000 : 0;
-      later(runMinutes * MINUTE_MS - doneMs, () => {
+      const doneMs = isResumable && !isSidecar(job) ? (job.used?.runSeconds ?? 0) * 1_000 : 0;
+      later(Math.max(0, runMinutes * MINUTE_MS - doneMs), () => {
         for (const { node } of state.attempt.parts) this.exit(id, node);
       });
     });
