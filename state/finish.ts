@@ -83,15 +83,15 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
   if (next.kind !== "terminating") return moveJob(state, { ...job, state: next });
   const [main, ...sidecars] = stopTogether(state, { ...job, state: next }, at);
   if (![main, ...sidecars].every(({ state: { attempt } }) => attempt.parts.every(isGone))) return;
-  const ending = judgeEnd(main, at);
+  const ending = decideEnd(main, at);
   // The main component comes last, because other jobs follow its end.
   for (const sidecar of sidecars)
-    conclude(state, sidecar, { ...judgeEnd(sidecar, at), outcome: ending.outcome }, at);
+    conclude(state, sidecar, { ...decideEnd(sidecar, at), outcome: ending.outcome }, at);
   conclude(state, main, ending, at);
 }
 
 /** Decides what follows an attempt of which nothing is left. */
-function judgeEnd(job: EndingJob, at: number) {
+function decideEnd(job: EndingJob, at: number) {
   const { state: next } = job;
   const stopped = withStopEvidence(concludePreemption(withdrawUnprovenSave(job)), at);
   const ended = concludeChoice(stopped, next.attempt, next.outcome);
@@ -113,7 +113,7 @@ function judgeEnd(job: EndingJob, at: number) {
 }
 
 /** Frees the attempt's resources, and adds it to the job's history. */
-function conclude(state: State, job: EndingJob, ending: ReturnType<typeof judgeEnd>, at: number): void {
+function conclude(state: State, job: EndingJob, ending: ReturnType<typeof decideEnd>, at: number): void {
   const { ended, noRankBegan, afterLaunch, failed, fallback, refusal, outcome } = ending;
   const { state: next } = job;
   const nodes = next.attempt.parts.map((part) => part.node);

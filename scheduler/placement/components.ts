@@ -11,7 +11,6 @@ import type { Draft } from "./draft.ts";
 import { firstObjection } from "./filters.ts";
 import { findPlacement, placeInReservation, placeOn, type PlacedParts, type Placement } from "./gang.ts";
 import { packComponents } from "./packing.ts";
-import { gpusOf } from "../queue/quota-headroom.ts";
 import { LEVELS } from "../../model/node/node-label.ts";
 
 type View = Pick<PlanView, "liveJob">;
@@ -46,8 +45,8 @@ export function listPlanned(view: View, job: JobRecord): readonly JobRecord[] {
   });
   return [{ ...job, spec: main }, ...others].map((one) => {
     if (one.state.kind !== "queued" || one.state.room === undefined) return one;
-    const room = listOwnParts(one, one.state.room);
-    return { ...one, state: room.length === 0 ? dropReservation(one.state) : { ...one.state, room } };
+    const parts = listOwnParts(one, one.state.room);
+    return { ...one, state: parts.length === 0 ? dropReservation(one.state) : { ...one.state, room: parts } };
   });
 }
 
@@ -110,7 +109,11 @@ export function listTakings(
 ): readonly (Taking & Pick<Placed, "parts"> & { readonly job: JobRecord })[] {
   return listPlanned(view, job).map((one, nth) => {
     const { parts = [] } = (nth === 0 ? placement : placement?.sidecars?.[nth - 1]) ?? {};
-    return { job: one, parts, gpus: placement ? gpusOf(parts) : gpusRequestedBy(one.spec) };
+    return {
+      job: one,
+      parts,
+      gpus: placement ? parts.reduce((sum, part) => sum + part.gpus.length, 0) : gpusRequestedBy(one.spec),
+    };
   });
 }
 

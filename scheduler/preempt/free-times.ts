@@ -19,7 +19,6 @@ import {
 } from "../placement/components.ts";
 import { listLiveRecords } from "../../state/components.ts";
 import { listComponents } from "../../model/job/components.ts";
-import { couldRent } from "../autoscale/demand.ts";
 
 /** How long a job without a limit is expected to run when it has just begun. */
 const ASSUMED_RUN_MS = 10 * 60_000;
@@ -125,7 +124,7 @@ export class FreeTimes {
    * and keep them during the boot.
    */
   #isRentable(component: JobRecord): boolean {
-    return couldRent(this.#plan.view, component, this.#plan.now);
+    return this.#plan.couldRent?.(component) === true;
   }
 
   #findNodes(parts: readonly Pick<ReservedPart, "node">[]): readonly FreeCapacity[] {

@@ -26,6 +26,8 @@ export interface Planning {
   /** The cost of preempting a job at `now` (Unix ms), in GPU-seconds. */
   readonly price: (cost: PreemptionCost, now: number) => number;
   readonly shares: Shares;
+  /** Whether new machines of its pool could take the job; absent if the plan counts on none. */
+  readonly couldRent?: (job: JobRecord) => boolean;
   /** Whether a job with this protection may be preempted. The scheduler takes only null; a forecast may look ahead. */
   readonly isOver: (protection: Protection | null) => boolean;
 }

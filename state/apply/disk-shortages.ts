@@ -14,6 +14,8 @@ import type { StateView } from "../state-view.ts";
 import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
 import { listRecords } from "../components.ts";
+import { wholeJobOf } from "../capacity.ts";
+import { mainId } from "../../model/job/components.ts";
 
 /** Doubled with each refusal by the same node that the job's history still has. */
 const RETRY_MS = 5_000;
@@ -22,13 +24,18 @@ const RETRY_MS = 5_000;
 export function withRefusalForSpace(
   view: StateView,
   job: JobRecord,
-  { node, bytes, isFinal }: Pick<DiskShortage, "node" | "bytes"> & { readonly isFinal: boolean },
+  refusal: Pick<DiskShortage, "node" | "bytes"> & { readonly isFinal: boolean },
   at: number,
 ): JobRecord {
+  const { node, bytes } = refusal;
+  const neighbours = view.allocationsOf(node).filter((held) => held.job !== job.id);
+  const hasStrangers = neighbours.some((held) => wholeJobOf(held) !== mainId(job));
+  const repeats = job.history.filter((past) => outageOf(past) !== null && past.nodes.includes(node)).length;
+  // No wait frees the space that the job's other components take.
+  const isFinal = refusal.isFinal || (neighbours.length > 0 && !hasStrangers && repeats > 0);
   const { isUnused, probation } = view.cloud.machines.get(node) ?? {};
   const isOfNewMachine = isFinal && (isUnused ?? probation) !== undefined;
-  const isCrowded = !isFinal && view.allocationsOf(node).some((held) => held.job !== job.id);
-  const repeats = job.history.filter((past) => outageOf(past) !== null && past.nodes.includes(node)).length;
+  const isCrowded = !isFinal && hasStrangers;
   const notBefore = at + RETRY_MS * (2 ** repeats - 1);
   const shortage = {
     node,
