@@ -218,6 +218,7 @@ describe("a user's commands", () => {
 
   test("no command takes a sidecar alone", () => {
     const mesh = new Grpo().runAll();
+    expect(() => mesh.submit({ after: [{ rule: "afterok", job: GEN }] })).toThrow("1+gen is a component");
     expect(() => mesh.cancel(GEN)).toThrow("1+gen is a component");
     expect(mesh.change(GEN, { kind: "requeue" })).toMatchObject({
       reason: expect.stringContaining("number, 1"),

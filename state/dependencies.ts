@@ -18,6 +18,7 @@ import { findNamesake } from "./singleton.ts";
 import type { State } from "./state.ts";
 import type { StateView } from "./state-view.ts";
 import { isOver, isSkipped, pinBestTrials, whySweepFailed } from "./sweep-outcome.ts";
+import { whyNotWhole } from "./components.ts";
 
 /**
  * How a job ended. `skipped`: it was cancelled because of the jobs that it waited for. `failed`: any other end
@@ -114,6 +115,8 @@ export function brokenDependency(view: StateView, spec: JobSpec): string | null 
     if (view.sweeps.has(dependency.job) && dependency.rule === "afterstart")
       return `afterstart takes a job or an array, but ${dependency.job} is a sweep`;
     if (endOf(view, dependency.job) === undefined) return `there is no job ${dependency.job}`;
+    const ofPart = whyNotWhole(view.jobs.get(dependency.job));
+    if (ofPart !== null) return ofPart;
     // It is decided for each task.
     if (dependency.rule === "aftercorr") continue;
     const why = whyUnmet(view, dependency);
