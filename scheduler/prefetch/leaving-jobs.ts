@@ -8,6 +8,8 @@ import { destinationOf } from "../../state/last-preemption.ts";
 import { nodeToLeave } from "../../state/nodes/drain.ts";
 import type { FreeCapacity } from "../../state/planning/free-capacity.ts";
 import type { PlanView } from "../../state/planning/what-if.ts";
+import { listLiveRecords } from "../../state/components.ts";
+import { isSidecar } from "../../model/job/components.ts";
 
 /** A time limit, or the deadline of a drain, counts from this long before. Chosen with `bench prefetch`. */
 const SOON_MS = 10 * 60_000;
@@ -30,7 +32,14 @@ export function findLeavingJobs(view: PlanView, draft: Draft, now: number): read
     Iterator.from(view.endingJobs()),
     jobsOn(view, drained).filter((job) => nodeToLeave(view, job, soon) !== null),
   ];
-  const jobs = new Set(kinds.flatMap((kind) => kind.take(LEAVING_JOBS_MAX).toArray()));
+  const jobs = new Set(
+    kinds.flatMap((kind) =>
+      kind
+        .take(LEAVING_JOBS_MAX)
+        .flatMap((job) => listLiveRecords(view, job))
+        .toArray(),
+    ),
+  );
   return [...jobs].map((job) => ({ job, requeued: runsAgain(job) ? requeue(job, now) : null }));
 }
 
@@ -73,7 +82,7 @@ function restartsAfterPause({ state }: JobRecord): boolean {
 }
 
 function runsAgain(job: JobRecord): boolean {
-  if (isInLastAttempt(job)) return false;
+  if (isInLastAttempt(job) || isSidecar(job)) return false;
   const { state, held } = job;
   return held === undefined && (state.kind !== "terminating" || state.outcome.kind === "retry");
 }

@@ -6,11 +6,10 @@ import { activeAttempt, type JobRecord, type ReservedPart } from "../../model/jo
 import { byName } from "../preempt/planning.ts";
 import { Draft } from "../placement/draft.ts";
 import { firstObjection, isOpenTo } from "../placement/filters.ts";
-import { findPlacement, placeInReservation } from "../placement/gang.ts";
 import { keepFree } from "../placement/job-reservation.ts";
 import { orderGang } from "../placement/near-checkpoint.ts";
 import { Queue } from "../queue/order.ts";
-import { QuotaHeadroom, gpusOf } from "../queue/quota-headroom.ts";
+import { QuotaHeadroom } from "../queue/quota-headroom.ts";
 import { isLargeEnough } from "../../state/capacity.ts";
 import { lagsAt } from "../../state/fair-share.ts";
 import type { JobClass } from "../../state/indexes/job-index.ts";
@@ -21,6 +20,7 @@ import type { FreeCapacity } from "../../state/planning/free-capacity.ts";
 import type { PlanView } from "../../state/planning/what-if.ts";
 import { accessIn } from "../../state/reservation.ts";
 import { findJobsNearLimit, findLeavingJobs, type LeavingJob } from "./leaving-jobs.ts";
+import { listPlanned, listTakings, placeJob, placeJobInReservation } from "../placement/components.ts";
 
 /** The nodes on which a job's next attempt will probably start. */
 export interface NextNodes {
@@ -79,7 +79,7 @@ class Guesses {
     const coming = [...representatives(this.#view.indexedQueue()), ...requeued].filter(isComing);
     for (const job of coming) if (this.#isAllowed(job) && !this.#place(job)) this.#keepReservation(job);
     const waiting = this.#placeQueue(requeued.filter((job) => !isComing(job)));
-    for (const job of waiting) this.#guessOnlyNodes(job);
+    for (const job of waiting) if (job.spec.sidecars === undefined) this.#guessOnlyNodes(job);
     return [...this.#guesses.values()];
   }
 
@@ -145,7 +145,7 @@ class Guesses {
 
   /** A job that leaves its nodes has its quota already. */
   #isAllowed(job: JobRecord): boolean {
-    return this.#isLeaving(job) || this.#quotaHeadroom.permits(job);
+    return this.#isLeaving(job) || this.#quotaHeadroom.permitsAll(job, listTakings(this.#view, job));
   }
 
   #isLeaving({ id }: JobRecord): boolean {
@@ -153,13 +153,15 @@ class Guesses {
   }
 
   #place(job: JobRecord): boolean {
-    const inReservation = placeInReservation(this.#draft, job, job.attempts + 1);
+    const [view, attempt] = [this.#view, job.attempts + 1];
+    const inReservation = placeJobInReservation(view, this.#draft, job, attempt);
     const isReserved = inReservation.kind === "placed";
-    const placement = isReserved ? inReservation : findPlacement(this.#draft, job);
+    const placement = isReserved ? inReservation : placeJob(view, this.#draft, job, attempt);
     if (placement.kind === "waits") return false;
-    if (!this.#isLeaving(job)) this.#quotaHeadroom.take(job, gpusOf(placement.parts));
-    const nodes = placement.parts.map(({ node }) => node);
-    this.#add({ job, nodes, isReserved });
+    for (const { job: one, gpus, parts } of listTakings(view, job, placement)) {
+      if (!this.#isLeaving(job)) this.#quotaHeadroom.take(one, gpus);
+      this.#add({ job: one, nodes: parts.map(({ node }) => node), isReserved });
+    }
     return true;
   }
 
@@ -168,6 +170,8 @@ class Guesses {
    * none is.
    */
   #keepReservation(job: JobRecord): boolean {
+    if (job.spec.sidecars !== undefined)
+      return listPlanned(this.#view, job).filter((one) => this.#keepReservation(one)).length > 0;
     const parts = reservationOf(job);
     this.#releaseNearLimitOn(new Set(parts.map(({ node }) => node)));
     const reserved = parts.flatMap(({ node }) => this.#draft.node(node) ?? []);
