@@ -15,7 +15,7 @@ import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
 import { listRecords } from "../components.ts";
 import { wholeJobOf } from "../capacity.ts";
-import { mainId } from "../../model/job/components.ts";
+import { mainId, isSidecar } from "../../model/job/components.ts";
 
 /** Doubled with each refusal by the same node that the job's history still has. */
 const RETRY_MS = 5_000;
@@ -96,6 +96,7 @@ export function failForSpace(state: State, { job: id, attempt, at }: FailForSpac
   const job = state.liveJob(id);
   if (
     job?.state.kind !== "queued" ||
+    isSidecar(job) ||
     job.attempts !== attempt ||
     !listRecords(state, job).some(({ diskShortages }) => diskShortages?.some(({ isFinal }) => isFinal))
   )
