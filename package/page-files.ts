@@ -30,6 +30,9 @@ const LIBRARIES: Readonly<Record<string, string>> = {
   "uplot.js": "uplot/dist/uPlot.esm.js",
 };
 
+/** unbash has no single module, so each of its modules is served with this before its name. */
+const UNBASH = "unbash-";
+
 const known = new Map<string, PageFile>();
 
 export interface PageFile {
@@ -56,10 +59,17 @@ function read(name: string): PageFile | null {
   const library = LIBRARIES[name];
   if (library !== undefined)
     return { type, content: readFileSync(fileURLToPath(import.meta.resolve(library)), "utf8") };
+  if (name.startsWith(UNBASH) && existsSync(join(folder, "page.ts"))) return readUnbash(name, type);
   const source = [".", ...SHARED]
     .map((from) => join(folder, from, name.replace(/\.js$/, ".ts")))
     .find((path) => existsSync(path));
   return source === undefined ? null : { type, content: forBrowsers(readFileSync(source, "utf8")) };
+}
+
+function readUnbash(name: string, type: string): PageFile | null {
+  const file = new URL(`./${name.slice(UNBASH.length)}`, import.meta.resolve("unbash"));
+  if (!existsSync(file)) return null;
+  return { type, content: readFileSync(file, "utf8").replaceAll('from "./', `from "./${UNBASH}`) };
 }
 
 function forBrowsers(source: string): string {
@@ -69,6 +79,7 @@ function forBrowsers(source: string): string {
   try {
     return stripTypeScriptTypes(source)
       .replaceAll(/from "(preact|uplot)"/g, 'from "./$1.js"')
+      .replaceAll('from "unbash"', `from "./${UNBASH}parser.js"`)
       .replaceAll(/from "\.\.[^"]*\//g, 'from "./');
   } finally {
     process.emitWarning = emitWarning;
