@@ -72,7 +72,7 @@ function describeComponents({ components }: Job, width: number): string {
     String(one.gpus ?? "all"),
     describeComponentState(one),
     one.address,
-    visible(one.command.replace(OPTIONAL_DIRECTORY, "")),
+    visible(one.command.replace(OPTIONAL_DIRECTORY, "").replace(/\n.*/s, " ...")),
   ]);
   return table(["COMPONENT", "POOL", "NODES", "GPUS", "STATE", "ADDRESS", "COMMAND"], rows, width);
 }

@@ -42,6 +42,7 @@ import { ANSWERS_MAX } from "../../../state/state-view.ts";
 import { count, days, gibibytes, hours, itStates, mebibytes, minutes, percent, seconds } from "./stated.ts";
 import { CHECK_MS_MAX } from "../../../daemon/agent/part/ready-check.ts";
 import { READY_TIMEOUT_DEFAULT } from "../../../model/job/server.ts";
+import { COMPONENTS_MAX } from "../../../model/job/components.ts";
 
 itStates("docs/jobs/submitting.md", [`SIGKILL ${seconds(NOTICE_MS)} later`]);
 
@@ -110,7 +111,10 @@ itStates("docs/jobs/servers.md", [
   `not ready ${minutes(spanOf("--ready-timeout", READY_TIMEOUT_DEFAULT))} after`,
 ]);
 
-itStates("docs/reference/servers.md", [`An answer may take ${seconds(CHECK_MS_MAX)}`]);
+itStates("docs/reference/servers.md", [
+  `An answer may take ${seconds(CHECK_MS_MAX)}`,
+  `2 to ${COMPONENTS_MAX} components`,
+]);
 
 itStates("docs/jobs/rerun.md", [`uploaded code for ${days(RETENTION_MS)}`]);
 
