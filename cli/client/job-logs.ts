@@ -121,7 +121,9 @@ async function* readComponents(reading: Reading, getJob: GetJob, whole: Job): As
   );
   const stored = [begun, setups].find(({ length }) => length > 0) ?? chosen.slice(0, 1);
   async function* read(job: Job, signal: AbortSignal): AsyncGenerator<LogPiece, void> {
-    const own = { ...reading, getJob: () => getJob(job.id), outer: signal };
+    // A component that starts later comes whole, as a later attempt does.
+    const tail = !follows || begun.some((one) => one.job === job) ? reading.tail : undefined;
+    const own = { ...reading, getJob: () => getJob(job.id), outer: signal, tail };
     if (!follows)
       return yield* readAttempt(own, job, chosenAttempt(job, { ...options, ...defined({ attempt: first }) }));
     const readNew = attemptReader(own, first);

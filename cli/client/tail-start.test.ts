@@ -34,3 +34,11 @@ it("finds where the last lines begin, however long they are", async () => {
     { seed: 1, numRuns: 300 },
   );
 });
+
+it("begins at 0 in an empty log", async () => {
+  async function* open(offset: number) {
+    const flags = { end: false, afterGap: false, hasGap: false, mayBeTruncated: false };
+    yield { offset, data: Buffer.alloc(0), writtenAtMs: 0, ...flags };
+  }
+  expect(await tailStart(open, 1)).toBe(0);
+});

@@ -18,7 +18,8 @@ export async function tailStart(
     let start = 0;
     const pieces: Uint8Array[] = [];
     for await (const { offset, data } of open(-look)) {
-      if (pieces.length === 0) start = offset;
+      // For an empty log, a node repeats the negative offset.
+      if (pieces.length === 0) start = Math.max(0, offset);
       pieces.push(data);
     }
     const text = Buffer.concat(pieces);
