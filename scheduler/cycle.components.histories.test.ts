@@ -39,7 +39,7 @@ it("whatever befalls nodes and jobs, components run and end together, and every 
         guessNextNodes(cluster.state, cluster.now);
         for (const { spec, state, history } of cluster.state.jobs.values()) {
           const outcome = history.at(-1)?.outcome;
-          if (spec.sidecars) seen.add(state.kind).add(outcome?.kind === "retry" ? outcome.cause.kind : "");
+          if (spec.component) seen.add(state.kind).add(outcome?.kind === "retry" ? outcome.cause.kind : "");
         }
       }
       const restored = restoreState([...recordsOf(cluster.state)].toReversed(), cluster.state.version);

@@ -13,6 +13,9 @@ export interface Placed {
 
 /** Adds to the attempts of one job, the main component's first, what their nodes must know of each other. */
 export function linkAttempts(state: State, placed: readonly Placed[]): readonly Placed[] {
+  const isLinked = ({ job: { spec } }: Placed): boolean =>
+    (spec.ready ?? spec.component ?? spec.sharedWorkingDirectory) !== undefined;
+  if (!placed.some(isLinked)) return placed;
   const ports: number[] = [];
   const codePart = placed[0]?.attempt.parts[0];
   const withPorts = placed.map(({ job, attempt }) => {

@@ -74,7 +74,7 @@ export function placeGang(state: State, command: PlaceGang, index: number): Appl
   const ofWhole = { ...locateInputs(state, job, command.at), ...locateServers(state, job.spec) };
   const placed = gangs.map((gang) => ({
     job: gang.job,
-    attempt: { ...makeAttempt(state, gang, command, index), ...ofWhole },
+    attempt: Object.assign(makeAttempt(state, gang, command, index), ofWhole),
   }));
   for (const { job: one, attempt } of linkAttempts(state, placed)) {
     moveJob(state, { ...one, attempts: command.attempt, state: { kind: "starting", attempt } });
@@ -132,6 +132,7 @@ function verifyGangs(state: State, main: JobRecord, command: PlaceGang): readonl
 }
 
 function findExceededQuota(state: State, gangs: readonly Gang[]): Quota | undefined {
+  if (state.quotas.size === 0) return undefined;
   const takings = gangs.map(({ job, parts }) => ({ job, gpus: parts.flatMap(({ gpus }) => gpus).length }));
   const [exceeded] =
     sumByQuota(state.quotas, takings)

@@ -25,7 +25,7 @@ export class UsageIndex {
   #add(job: JobSummary, sign: 1 | -1): void {
     for (const key of holdersOf(job).map(holderKey)) {
       const now = usageWith(this.get(key), job, sign);
-      if (Object.values(now).every((amount) => amount === 0)) this.#usage.delete(key);
+      if (now.jobs === 0 && now.gpuThousandths === 0 && now.slots === 0) this.#usage.delete(key);
       else this.#usage.set(key, now);
     }
   }
