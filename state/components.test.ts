@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { PlaceGang } from "../model/command.ts";
-import { jobId } from "../model/ids.ts";
+import { jobId, poolId } from "../model/ids.ts";
 import { endedDetails } from "../model/job/job-change.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import { serverPort } from "../model/job/server.ts";
@@ -199,6 +199,38 @@ describe("the end of a job with components", () => {
     expect(mesh.job(TRAIN)).toMatchObject({ attempts: 1, interruptions: 1, state: { kind: "queued" } });
   });
 
+  test("a job that saves in each attempt outlasts any number of losses of its server's node", () => {
+    const mesh = new Grpo({ checkpoint: { path: "out", savedBy: "everyNode", automatic: true } });
+    for (let attempt = 1; attempt <= 3; attempt++) {
+      mesh.runAll();
+      const step = {
+        name: `step ${attempt}`,
+        at: mesh.now,
+        attempt,
+        parts: [{ id: String(attempt).repeat(64), bytes: 1, nodes: ["train"] }],
+      };
+      mesh.must({ kind: "noteCheckpoint", at: mesh.now, job: TRAIN, step });
+      mesh.lose("gen");
+      mesh.stopAll();
+      mesh.register("gen");
+    }
+    expect(mesh.job(TRAIN).interruptions).toBe(1);
+  });
+
+  test("a backup is restored in which the one node of all components is awaited", () => {
+    const mesh = new Grpo();
+    const plans = ALL.map((job, nth) => {
+      const plan = mesh.plan(job, "gen");
+      return { ...plan, parts: [{ ...plan.parts[0]!, gpus: [`GPU-gen-${nth}`] }] };
+    });
+    mesh.planAll = () => ({ ...plans[0]!, sidecars: plans.slice(1) });
+    mesh.runAll().skip(600_000);
+    mesh.expire("gen");
+    const survivor = mesh.node("train").id;
+    mesh.must({ kind: "recoverMesh", at: mesh.now, survivor, leftBehind: [], restoreEpoch: 5_000 });
+    expect(mesh.kinds).toEqual(["queued", "queued", "queued"]);
+  });
+
   test("the time limit counts from the servers' start", () => {
     const mesh = new Grpo({ maxRunSeconds: 60 }).startServers();
     mesh.skip(60_000);
@@ -230,6 +262,31 @@ describe("a user's commands", () => {
     mesh.change(TRAIN, { kind: "update", update: { priority: "high", maxRunSeconds: 900 } });
     expect(mesh.job(GEN).spec).toMatchObject({ priority: "high", maxRunSeconds: 900, ready: "/health" });
     expect(mesh.state.allocationsOf(mesh.node("gen").id)).toMatchObject([{ points: 1_000 }]);
+  });
+
+  test("no update puts components of several pools into one", () => {
+    const mesh = new Grpo({}, { ready: "port", pool: poolId("cpus") });
+    expect(mesh.change(TRAIN, { kind: "update", update: { pool: "other" } })).toMatchObject({
+      reason: expect.stringContaining("components.NAME.pool"),
+    });
+  });
+
+  test("a contributor's longer time limit may not delay a reservation on a sidecar's node", () => {
+    const mesh = new Grpo({ maxRunSeconds: 600 }).runAll();
+    const parts = [{ node: mesh.node("gen").id, gpus: 8, slots: 1 }];
+    const job = mesh.submit({}, "of bob", "bob");
+    mesh.must({ kind: "makeRoom", at: mesh.now, job, victims: [], room: parts, freeAt: mesh.now + 900_000 });
+    const change = { kind: "update", update: { maxRunSeconds: 86_400 } } as const;
+    const command = {
+      kind: "changeJob",
+      at: mesh.now,
+      requestId: "longer",
+      job: TRAIN,
+      change,
+      by: "alice",
+      byOperator: false,
+    } as const;
+    expect(mesh.apply(command)).toMatchObject({ code: "not-permitted" });
   });
 
   test("an ended job is requeued with all its components", () => {

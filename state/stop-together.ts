@@ -5,6 +5,8 @@ import { findCulprit } from "./outcome.ts";
 import { reviewAbsences } from "./pause.ts";
 import type { State } from "./state.ts";
 import { moveJob } from "./transition.ts";
+import { mainId } from "../model/job/components.ts";
+import { hasAdvanced } from "./checkpoints.ts";
 
 type Terminating = Extract<JobState, { readonly kind: "terminating" }>;
 
@@ -21,7 +23,8 @@ export function stopTogether(state: State, job: EndingJob, at: number): readonly
   return [job];
 }
 
-function spread(state: State, first: EndingJob, at: number): readonly [EndingJob, ...EndingJob[]] {
+function spread(state: State, origin: EndingJob, at: number): readonly [EndingJob, ...EndingJob[]] {
+  const first = withProgressOfMain(state, origin);
   moveJob(state, first);
   for (const other of listLiveRecords(state, first)) {
     if (other.id === first.id) continue;
@@ -40,6 +43,18 @@ function withCommonTerms(before: JobState | undefined, job: EndingJob, at: numbe
   const isDone = job.spec.ready !== undefined && earlier?.outcome.kind === "succeed";
   const outcome = isDone ? earlier.outcome : job.state.outcome;
   return { ...job, state: { ...job.state, outcome, since: job.state.since ?? earlier?.since ?? at } };
+}
+
+/** A save begins the count of interruptions anew, and only the main component has the saves. */
+function withProgressOfMain(state: State, job: EndingJob): EndingJob {
+  const { outcome } = job.state;
+  const main = state.liveJob(mainId(job));
+  if (outcome.kind !== "retry" || outcome.cause.kind !== "interruption" || !main || !hasAdvanced(main))
+    return job;
+  return {
+    ...job,
+    state: { ...job.state, outcome: { ...outcome, cause: { kind: "interruption", inARow: 1 } } },
+  };
 }
 
 function follow({ id, state }: JobRecord, first: EndingJob): Terminating {

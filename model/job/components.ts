@@ -2,10 +2,10 @@
 // stands for the whole: in the queue, for dependencies, and with the folder and the checkpoint. Its sidecars have the next numbers.
 import type { z } from "zod";
 import { defined } from "../defined.ts";
-import { jobId, type JobId } from "../ids.ts";
+import { jobId, type JobId, type PoolId } from "../ids.ts";
 import { PROPERTY_ROWS } from "./job-properties.ts";
 import { componentProperties } from "./job-spec.ts";
-import type { JobSpec } from "./job.ts";
+import type { JobSpec, JobRecord } from "./job.ts";
 
 export const COMPONENTS_MAX = 16;
 
@@ -53,6 +53,18 @@ export function listComponents<Spec extends Pick<JobSpec, "sidecars">>(
   spec: Spec,
 ): readonly (Spec | Sidecar)[] {
   return spec.sidecars === undefined ? [spec] : [spec, ...spec.sidecars];
+}
+
+/** The pools of all components, each once. */
+export function listPools(spec: Pick<JobSpec, "pool" | "sidecars">): readonly PoolId[] {
+  return spec.sidecars === undefined
+    ? [spec.pool]
+    : [...new Set(listComponents(spec).map(({ pool }) => pool))];
+}
+
+/** The whole job as one of its pools sees it, for the rules and shares of that pool. */
+export function asInPool(job: JobRecord, pool: PoolId): JobRecord {
+  return job.spec.pool === pool ? job : { ...job, spec: { ...job.spec, pool } };
 }
 
 /** @param nth from 0 */

@@ -7,6 +7,7 @@ import { APPLIED, refused, stale } from "../refusal.ts";
 import type { Mesh } from "../state-view.ts";
 import type { State } from "../state.ts";
 import { holdEverything } from "./job-changes.ts";
+import { isSidecar } from "../../model/job/components.ts";
 
 export function setBackupSchedule(state: State, { requestId, schedule }: SetBackupSchedule): ApplyResult {
   return once(state, requestId, () => {
@@ -50,6 +51,6 @@ export function resumeFromBackup(state: State, mesh: Mesh, epoch: number, at: nu
     reason: "the mesh was restored from a backup",
   } as const;
   for (const job of [...state.activeJobs()].toSorted((a, b) => a.id - b.id))
-    if (job.state.kind === "starting" || job.state.kind === "running")
+    if (!isSidecar(job) && (job.state.kind === "starting" || job.state.kind === "running"))
       settle(state, job, terminating(job.state, job.state.attempt, outcome), at);
 }

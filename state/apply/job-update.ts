@@ -27,6 +27,8 @@ import { listClients } from "../servers.ts";
 import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
 import { whyCannotWait, withNewWaits } from "./new-dependencies.ts";
+import { followMain } from "../components.ts";
+import { listPools, mainId } from "../../model/job/components.ts";
 
 /** The caller has checked that a new pool could run the jobs. */
 export function updateJobs(
@@ -53,13 +55,14 @@ export function updateJobs(
     );
   const array = stored && { ...stored, ...defined({ atOnce }), spec: updatedSpec(stored.spec, update) };
   if (update.maxRunSeconds !== undefined || update.begin !== undefined) {
-    const [late] = [...jobs, ...(array && target.array ? [array] : [])].flatMap(
+    const records = jobs.flatMap((job) => [job, ...followMain(state, state.jobs.get(job.id), job)]);
+    const [late] = [...records, ...(array && target.array ? [array] : [])].flatMap(
       (one) => whyOutOfTime(one, at) ?? [],
     );
     if (late !== undefined) return refused("impossible", late);
     const delay = isByOperator(state.mesh, command)
       ? null
-      : (whyMustStayShort(state, jobs) ?? whyDelaysOthers(state, jobs, by));
+      : (whyMustStayShort(state, jobs) ?? whyDelaysOthers(state, records, by));
     if (delay !== null) return refused("not-permitted", delay);
   }
 
@@ -124,6 +127,8 @@ function whyFixed(
   const isOfContent = (env ?? secrets ?? unset ?? after) !== undefined;
   if ((env ?? secrets ?? unset) !== undefined && jobs.some(({ spec }) => spec.sidecars !== undefined))
     return `each component of job ${id} has its own variables, which cannot change; to replace the job: gpumesh job rerun ${id} --cancel --env NAME=VALUE`;
+  if (pool !== undefined && jobs.some(({ spec }) => listPools(spec).length > 1))
+    return `the components of job ${id} are in several pools; to move one: gpumesh job rerun ${id} --cancel --set components.NAME.pool=${pool}`;
   if (isOfContent && state.sweeps.has(id))
     return `the variables and dependencies of sweep ${id} are in its file, and cannot change`;
   if (isOfContent && array === undefined && !jobs.some((job) => job.state.kind === "queued"))
@@ -142,7 +147,7 @@ function whyFixed(
 
 /** Why the updated job or array would be ended for lack of time; null if it would not. */
 function whyOutOfTime(one: JobRecord | JobArray, at: number): string | null {
-  const { id, spec } = one;
+  const [id, { spec }] = [mainId(one), one];
   const running = "state" in one && one.state.kind === "running" ? one.state : null;
   const startedAt = running?.startedAt ?? null;
   const { pausedAt = at, pausedMs = 0 } = running?.attempt.absences ?? {};

@@ -1,4 +1,4 @@
-import { specBy } from "../../model/job/alternatives.ts";
+import { specBy, preferredWay } from "../../model/job/alternatives.ts";
 import type { ApplyResult, Preempt } from "../../model/command.ts";
 import { lastDeclaredAt, saysItResumes, stopsOnlyAtMark } from "../../model/job/declared-saves.ts";
 import { isLive, type JobRecord, type RetryCause } from "../../model/job/job.ts";
@@ -19,7 +19,7 @@ import { APPLIED, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
 import { dropReservation } from "../../model/job/job-reservation.ts";
-import { isSidecar } from "../../model/job/components.ts";
+import { isSidecar, listPools } from "../../model/job/components.ts";
 
 interface Victim {
   readonly job: JobRecord;
@@ -40,7 +40,8 @@ export function preempt(state: State, command: Preempt): ApplyResult {
   if (job.state.waitsFor !== undefined) return stale(`job ${job.id} waits for other jobs to end`);
   if (isHeldBack(state, job)) return stale(`job ${job.id} waits for others of its array to end`);
   const { at } = command;
-  const chosen = { ...job, spec: specBy(job.spec, command.alternative) };
+  const way = command.room.length > 0 ? command.alternative : preferredWay(job.spec);
+  const chosen = { ...job, spec: specBy(job.spec, way) };
   const victims: Victim[] = [];
   for (const asked of command.victims) {
     const victim = state.liveJob(asked.job);
@@ -91,7 +92,7 @@ export function stopPreempted(
 
 function stop(state: State, victim: Victim, by: JobRecord, at: number): void {
   const { job, current, rule, asked } = victim;
-  const isFairPool = fairPreemptionOf(state.mesh, job.spec.pool) !== undefined;
+  const isFairPool = listPools(job.spec).some((pool) => fairPreemptionOf(state.mesh, pool) !== undefined);
   // Members of one workspace may not see who runs jobs in another.
   const user = isFairPool && by.spec.workspace === job.spec.workspace ? ` of ${by.submittedBy}` : "";
   const reason = `job ${by.id}${user} (${rule === "priority" ? by.spec.priority : RULE_NAMES[rule]}) takes its place`;
