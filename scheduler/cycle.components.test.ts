@@ -160,6 +160,29 @@ describe("preemption", () => {
     expect(mesh.records(job).map(({ state }) => state.kind)).toEqual(["terminating", "terminating"]);
   });
 
+  test("a main component in another pool does not protect its sidecars from fair share", () => {
+    const mesh = new Mesh(3, (nth) => (nth === 0 ? { pool: CPUS, gpus: 0 } : { pool: GPUS }));
+    const rules = { defaults: {}, limits: {}, preemption: { minRunSeconds: 0 } };
+    mesh.must({
+      kind: "setPool",
+      at: mesh.now,
+      requestId: "fair",
+      pool: GPUS,
+      setupTask: null,
+      healthChecks: [],
+      rules,
+    });
+    const spec = testComponents(
+      { driver: { ...gpus(0), pool: CPUS }, workers: server(8, { pool: GPUS }) },
+      { savesOnNotice: true },
+    );
+    const jobs = [mesh.launch(spec), mesh.launch(spec)];
+    mesh.launch({ ...gpus(8), pool: GPUS }, "bob");
+    mesh.skip(3_600_000);
+    mesh.schedule();
+    expect(jobs.map((job) => mesh.kind(job)).toSorted()).toEqual(["running", "terminating"]);
+  });
+
   test("small jobs do not starve components that fit only tightly", () => {
     const mesh = new Mesh(2);
     const small = Array.from({ length: 4 }, (_, nth) =>
@@ -232,6 +255,42 @@ describe("autoscaling", () => {
     expect(orders).toBeGreaterThan(10);
     expect(minutesKept).toBeLessThanOrEqual(testPlan().idleSeconds / 60 + 1);
     expect(mesh.kind(job)).toBe("queued");
+  });
+
+  test("a pool whose machines cannot take their component counts that, and the other pool does not", () => {
+    const mesh = rented(2);
+    mesh.launch(spec);
+    for (const { name, pool } of mesh.state.cloud.machines.values()) {
+      mesh.must({ kind: "noteMachine", at: mesh.now, machine: name, is: "made" });
+      mesh.register(name, { pool, ...(pool === GPUS ? { foreign: [0] } : { gpus: 0 }) });
+    }
+    for (let minute = 0; minute < 30; minute++) mesh.schedule().skip(60_000);
+    const blamed = mesh.log.flatMap((one) =>
+      one.kind === "giveUpMachine" && one.failed ? one.machine.slice(0, 4) : [],
+    );
+    expect(new Set(blamed)).toEqual(new Set([GPUS]));
+  });
+
+  test("an urgent job preempts for one component, and then rents for the other", () => {
+    const mesh = new Mesh(1);
+    mesh.rent("cpus", 1, 0);
+    const low = mesh.launch({ ...gpus(8), priority: "low" });
+    const job = mesh.launch(testComponents({ reward: server(0, { pool: CPUS }), train: gpus(8) }));
+    mesh.stop(low);
+    expect([mesh.schedule().kind(low), mesh.machines]).toEqual(["queued", ["cpus"]]);
+    for (const { name } of mesh.state.cloud.machines.values()) mesh.register(name, { pool: CPUS, gpus: 0 });
+    mesh.advance(job);
+    expect(mesh.kind(job)).toBe("running");
+  });
+
+  test("no GPUs stay idle for components whose pool cannot rent enough now", () => {
+    const mesh = rented(2);
+    const long = mesh.launch({ ...gpus(8), pool: GPUS });
+    for (const { name } of mesh.state.cloud.machines.values()) mesh.register(name, { pool: GPUS });
+    mesh.advance(long);
+    mesh.launch(testComponents({ gen: server(8), train: { ...gpus(8, 2), pool: GPUS } }));
+    mesh.skip(STARVATION_LIMIT_MS);
+    expect(mesh.kind(mesh.schedule().launch({ ...gpus(8), priority: "low" }))).toBe("running");
   });
 
   test("a component in a busy pool reserves its nodes, and then the others get their machines", () => {

@@ -18,7 +18,7 @@ import { describeProblem } from "./checkpoint-warnings.ts";
 import { stopCostMs, isPreemptible, isPreemptibleBy, ranUntil } from "./preemption.ts";
 import { letsSmallerGo } from "./queue-order.ts";
 import type { StateView } from "./state-view.ts";
-import { isSidecar, mainId } from "../model/job/components.ts";
+import { isSidecar, mainId, asInPool, listPools } from "../model/job/components.ts";
 
 /** Why a job may not be preempted. */
 export interface Protection {
@@ -60,6 +60,22 @@ export function whyProtected(
   if (isSidecar(victim)) return { why: "is preempted only with its whole job" };
   if (rule === "priority") return isPreemptibleBy(victim, job) ? null : { why: "is as urgent" };
   if (rule === "backfill") return whyNotReclaimed(victim, job, now);
+  if ((victim.spec.sidecars ?? job.spec.sidecars) === undefined)
+    return whyNotForEqual(view, victim, job, rule, now);
+  const whys = listPools(victim.spec)
+    .filter((pool) => listPools(job.spec).includes(pool))
+    .map((pool) => whyNotForEqual(view, asInPool(victim, pool), asInPool(job, pool), rule, now));
+  return whys.includes(null) ? null : (whys[0] ?? { why: "is in another pool" });
+}
+
+/** By the rules of one pool. */
+function whyNotForEqual(
+  view: View,
+  victim: JobRecord,
+  job: JobRecord,
+  rule: PreemptionRule,
+  now: number,
+): Protection | null {
   const never = whyNeverPreempted(victim, now);
   if (never !== null) return { why: never };
   if (rule === "longJob") {

@@ -12,7 +12,7 @@ import type { Machine } from "../../model/pool/machine.ts";
 import { backOffUntil, type PoolPlan } from "../../model/pool/pool-plan.ts";
 import { nodeId, type JobId, type NodeId, type PoolId } from "../../model/ids.ts";
 import { activeAttempt, type JobRecord, type JobSpec } from "../../model/job/job.ts";
-import { Draft } from "../placement/draft.ts";
+import { Draft, emptyNode } from "../placement/draft.ts";
 import { firstObjection, isOpenTo } from "../placement/filters.ts";
 import { countNodes, findPlacement, type Placement } from "../placement/gang.ts";
 import { keepFree } from "../placement/job-reservation.ts";
@@ -36,11 +36,11 @@ import {
   sortHardestFirst,
   splitReservation,
   type Reserved,
+  packOnDraft,
 } from "../placement/components.ts";
 import { listLiveRecords } from "../../state/components.ts";
 import { isSidecar, listComponents } from "../../model/job/components.ts";
 import { isInShortage } from "./shortage.ts";
-import { couldEverFit } from "../placement/oversized-jobs.ts";
 
 /** What the waiting jobs would start on. */
 export interface Demand {
@@ -161,15 +161,24 @@ function mayOrder(job: JobRecord, now: number): boolean {
   return mayFitNewMachine(job) && (waitMs <= 0 || waitMs > ORDER_AFTER_OUTAGE_MS);
 }
 
-/** Whether the job would fit once its pool has more machines, which are on their way or may be ordered now. */
-export function couldRent(view: PlanView, job: JobRecord, now: number): boolean {
-  const plan = view.cloud.plans.get(job.spec.pool);
-  if (plan === undefined || possibleNodes(plan, view).length === 0) return false;
+/** Whether the components would fit on the draft together once their pools have the machines that are on their way, or may be ordered now. */
+export function couldRent(
+  view: PlanView,
+  draft: Draft,
+  components: readonly JobRecord[],
+  now: number,
+): boolean {
   const mayAsk = (chosen: ChosenPlan): boolean =>
+    !isInShortage(chosen, defined({ choice: chosen.choice?.name }), now) &&
     [true, false].some(
       (spot) => isOpen(chosen, spot, now) && (spot ? chosen.spot : chosen.dedicated).most > 0,
     );
-  return rankChoices(plan, now).some(mayAsk) && couldEverFit(view, [job]);
+  const pools = new Set(components.map(({ spec }) => spec.pool));
+  const plans = [...pools].flatMap((pool) => view.cloud.plans.get(pool) ?? []);
+  const mayAskAll = plans.length === pools.size && plans.every((plan) => rankChoices(plan, now).some(mayAsk));
+  if (!mayAskAll || !components.every(mayFitNewMachine)) return false;
+  const coming = plans.flatMap((plan) => possibleNodes(plan, view)).map(emptyNode);
+  return coming.length > 0 && packOnDraft(draft, components, coming) !== null;
 }
 
 /** Whether the mesh may ask for so many such machines of the pool now. */

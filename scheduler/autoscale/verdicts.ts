@@ -12,6 +12,9 @@ import { outageOf } from "../../state/interruption.ts";
 import { kindOf } from "../../state/nodes/node-kind.ts";
 import { given } from "../../model/defined.ts";
 import { findEngineOutage } from "../../state/cloud/engine-outage.ts";
+import { listComponents, listPools } from "../../model/job/components.ts";
+import { listPlanned, packOnDraft } from "../placement/components.ts";
+import { Draft } from "../placement/draft.ts";
 
 /** The machines on probation that have just failed or passed it. */
 export function* verdicts(view: PlanView, now: number): Generator<NoteMachine> {
@@ -89,10 +92,8 @@ function isEngineInDoubt({ jobs }: PlanView, machine: Machine, now: number): boo
 }
 
 /** The job for which a machine on probation was ordered, if it has not been placed since and the provider is not the cause. */
-export function unservedJob(
-  { jobs, cloud }: PlanView,
-  { probation, pool, askedAt = 0 }: Machine,
-): JobId | null {
+export function unservedJob(view: PlanView, { probation, pool, askedAt = 0 }: Machine): JobId | null {
+  const { jobs, cloud } = view;
   const job = probation?.job === undefined ? undefined : jobs.get(probation.job);
   const plan = cloud.plans.get(pool);
   if (
@@ -103,9 +104,10 @@ export function unservedJob(
   )
     return null;
   // An update may have moved the job to another pool.
-  if (!(job.spec.alternatives ?? [job.spec]).some((way) => way.pool === pool)) return null;
-  // The cause may lie in the pool of another component.
-  if (job.spec.sidecars?.some((one) => one.pool !== pool)) return null;
+  if (!(job.spec.alternatives ?? listComponents(job.spec)).some((way) => way.pool === pool)) return null;
+  // The cause lies in the pool of another component.
+  const own = listPlanned(view, job).filter(({ spec }) => spec.pool === pool);
+  if (listPools(job.spec).length > 1 && packOnDraft(new Draft(view), own) !== null) return null;
   // A machine whose container engine does not answer has not served the job.
   const wasServed = job.history.some((past) => past.placedAt >= askedAt && outageOf(past)?.of !== "engine");
   return wasServed ? null : job.id;

@@ -5,7 +5,7 @@ import { dropReservation } from "../../model/job/job-reservation.ts";
 import type { JobRecord, JobSpec, ReservedPart } from "../../model/job/job.ts";
 import { gpusNeeded } from "../../model/queueing/need.ts";
 import { gpusRequestedBy, type Taking } from "../../model/queueing/quota.ts";
-import type { Traits } from "../../state/planning/free-capacity.ts";
+import type { Traits, FreeCapacity } from "../../state/planning/free-capacity.ts";
 import type { PlanView } from "../../state/planning/what-if.ts";
 import type { Draft } from "./draft.ts";
 import { firstObjection } from "./filters.ts";
@@ -184,7 +184,16 @@ function listSurroundings(node: Traits | undefined): readonly ((other: Traits) =
   return [...domains, isAtSite, () => true];
 }
 
-function placePacked(draft: Draft, components: readonly JobRecord[], attempt: number): Placement {
+/**
+ * `packComponents` on what the draft has free. The result has the nodes of each component.
+ *
+ * @param more nodes that the draft lacks
+ */
+export function packOnDraft(
+  draft: Draft,
+  components: readonly JobRecord[],
+  more: readonly FreeCapacity[] = [],
+): ReadonlyMap<JobRecord, readonly FreeCapacity[]> | null {
   const sorted = sortHardestFirst(components);
   const takes = (node: Traits, one: JobRecord): boolean => firstObjection(node, one) === null;
   const partCount = components.reduce((sum, { spec }) => sum + spec.nodeCount, 0);
@@ -193,10 +202,15 @@ function placePacked(draft: Draft, components: readonly JobRecord[], attempt: nu
       .filter(({ traits }) => takes(traits, one))
       .flatMap((group) => Iterator.from(group.nodes()).take(partCount).toArray()),
   );
-  const packed = packComponents(sorted, [...new Set(nodes)], takes);
+  const packed = packComponents(sorted, [...new Set(nodes), ...more], takes);
+  return packed && new Map(sorted.map((one, nth) => [one, packed[nth] ?? []]));
+}
+
+function placePacked(draft: Draft, components: readonly JobRecord[], attempt: number): Placement {
+  const packed = packOnDraft(draft, components);
   if (packed === null) return WAITS;
   return placeEach(draft, components, (one) => {
-    const names = (packed[sorted.indexOf(one)] ?? []).map(({ record }) => record.id).toSorted();
+    const names = (packed.get(one) ?? []).map(({ record }) => record.id).toSorted();
     return placeOn(
       draft,
       one,

@@ -30,7 +30,7 @@ export function failOversizedJobs(view: PlanView, now: number): readonly FailFor
 }
 
 /** Whether the job, or these components together, would fit if nothing else ran, and their pools had all machines. */
-export function couldEverFit(view: PlanView, components: readonly JobRecord[]): boolean {
+function couldEverFit(view: PlanView, components: readonly JobRecord[]): boolean {
   const rentable = components.filter(mayFitNewMachine).map(({ spec }) => spec.pool);
   const plans = [...new Set(rentable)].flatMap((name) => view.cloud.plans.get(name) ?? []);
   const present = [...view.freeCapacities().nodes()].map(({ record }) => record);

@@ -6,7 +6,7 @@ import { areTogether, byDomain } from "../../state/nodes/domains.ts";
 import type { FreeCapacity, Traits } from "../../state/planning/free-capacity.ts";
 import { backfillsFor, whyProtected } from "../../state/protection.ts";
 import { isReserved } from "./pending-releases.ts";
-import { byName, partsOn, type Planning } from "./planning.ts";
+import { byName, partsOn, type Planning, startRenting } from "./planning.ts";
 import type { ReservationLedger } from "./reservation-ledger.ts";
 import {
   joinReservations,
@@ -80,9 +80,10 @@ export class FreeTimes {
   /** The nodes that become free first may leave a later component none. Then those count on which all would fit if nothing ran. */
   #findEarliestTogether(job: JobRecord): FutureReservation | null {
     const components = sortHardestFirst(listPlanned(this.#plan.view, job));
+    const rent = startRenting(this.#plan);
     const chosen = this.#ledger.suppose<Pick<Reserved, "parts">>(
       components,
-      (one) => this.findEarliest(one) ?? (this.#isRentable(one) ? { parts: [] } : null),
+      (one) => this.findEarliest(one) ?? (rent(one) ? { parts: [] } : null),
     );
     const parts = joinReservations(chosen ?? this.#placeOnEmptyNodes(job));
     const [freeAt] = this.#estimateTogether(job, parts) ?? [];
@@ -110,21 +111,14 @@ export class FreeTimes {
     const reserved = new Map(
       splitReservation(this.#plan.view, job, parts).map((one) => [one.job, one.parts]),
     );
+    const rent = startRenting(this.#plan);
     const chosen = this.#ledger.suppose([...reserved.keys()], (one) => {
       const own = reserved.get(one) ?? [];
-      const isToBeRented = own.length === 0 && this.#isRentable(one) && this.findEarliest(one) === null;
+      const isToBeRented = own.length === 0 && rent(one);
       const times = isToBeRented ? [] : this.estimateParts(one, own);
       return times && { parts: own, times };
     });
     return chosen?.flatMap(({ times }) => times).toSorted((a, b) => b - a) ?? null;
-  }
-
-  /**
-   * Such a component needs no parts. Its machines are ordered once the other components fit, so these must have their nodes first,
-   * and keep them during the boot.
-   */
-  #isRentable(component: JobRecord): boolean {
-    return this.#plan.couldRent?.(component) === true;
   }
 
   #findNodes(parts: readonly Pick<ReservedPart, "node">[]): readonly FreeCapacity[] {

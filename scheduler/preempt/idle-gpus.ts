@@ -24,7 +24,7 @@ export function leavesFewIdle(
   const usedGpus = gained.gpuThousandths / WHOLE_GPU;
   const fewGpus = Math.min(FEW_GPUS, view.poolSize(pool).gpus / 2);
   // A fraction of a GPU may always replace a job with one GPU.
-  return countIdleGpus(view, victims, gained) <= Math.max(Math.ceil(usedGpus), fewGpus);
+  return countIdleGpus(view, pool, victims, gained) <= Math.max(Math.ceil(usedGpus), fewGpus);
 }
 
 /** A user who holds more can run short jobs on those GPUs, and stops no colleague's gang for them. */
@@ -35,7 +35,7 @@ export function holdsFew({ gpuThousandths }: Holding): boolean {
 /** The GPU-seconds that the victim's GPUs stay idle while the job runs, in its first hour. */
 export function priceIdleGpus(view: PlanView, victim: JobRecord, job: JobRecord): number {
   const runMs = Math.min(estimateRunMs(view, job), SHORT_MS_MAX);
-  return (countIdleGpus(view, [victim], requestedBy(job)) * runMs) / 1_000;
+  return (countIdleGpus(view, job.spec.pool, [victim], requestedBy(job)) * runMs) / 1_000;
 }
 
 /** Whether jobs like this one end within an hour, and can be held to that: by their time limit, or by preemption. A job that has not started in its turn gets no second one. */
@@ -63,7 +63,7 @@ function estimateRunMs(view: PlanView, job: JobRecord): number {
   return maxRunSeconds === undefined ? (view.durations.meanOf(job) ?? Infinity) : maxRunSeconds * 1_000;
 }
 
-function countIdleGpus(view: PlanView, victims: readonly JobRecord[], gained: Holding): number {
-  const freed = victims.reduce((sum, victim) => sum + wholeHoldingOf(view, victim).gpuThousandths, 0);
+function countIdleGpus(view: PlanView, pool: PoolId, victims: readonly JobRecord[], gained: Holding): number {
+  const freed = victims.reduce((sum, victim) => sum + wholeHoldingOf(view, victim, pool).gpuThousandths, 0);
   return Math.max(0, freed - gained.gpuThousandths) / WHOLE_GPU;
 }

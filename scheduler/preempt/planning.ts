@@ -26,14 +26,23 @@ export interface Planning {
   /** The cost of preempting a job at `now` (Unix ms), in GPU-seconds. */
   readonly price: (cost: PreemptionCost, now: number) => number;
   readonly shares: Shares;
-  /** Whether new machines of its pool could take the job; absent if the plan counts on none. */
-  readonly couldRent?: (job: JobRecord) => boolean;
+  /** Whether new machines of their pools could take these components now; absent if the plan counts on none. */
+  readonly couldRent?: (components: readonly JobRecord[]) => boolean;
   /** Whether a job with this protection may be preempted. The scheduler takes only null; a forecast may look ahead. */
   readonly isOver: (protection: Protection | null) => boolean;
 }
 
 export function isInFairPool({ view }: Pick<Planning, "view">, { spec }: JobRecord): boolean {
   return fairPreemptionOf(view.mesh, spec.pool) !== undefined;
+}
+
+/**
+ * Returns a test of whether one more component of a job can run on new machines. Such a component needs no reservation. Its machines
+ * are ordered once the others fit, so those must have their nodes first, and keep them during the boot.
+ */
+export function startRenting({ couldRent }: Planning): (component: JobRecord) => boolean {
+  const rented: JobRecord[] = [];
+  return (component) => couldRent?.([...rented, component]) === true && rented.push(component) > 0;
 }
 
 /** The job's reservation on these nodes. */

@@ -78,9 +78,13 @@ export function holdingOf(
   }, NOTHING);
 }
 
-/** What all components of the active job hold in its own pool. */
-export function wholeHoldingOf(view: Pick<PlanView, "jobs">, job: JobRecord): Holding {
-  const inPool = listLiveRecords(view, job).filter(({ spec }) => spec.pool === job.spec.pool);
+/** What all components of the active job hold in the pool. */
+export function wholeHoldingOf(
+  view: Pick<PlanView, "jobs" | "liveJob">,
+  job: JobRecord,
+  pool: PoolId,
+): Holding {
+  const inPool = listLiveRecords(view, view.liveJob(job.id) ?? job).filter(({ spec }) => spec.pool === pool);
   return inPool.reduce((sum, one) => plus(sum, holdingOf(one)), NOTHING);
 }
 

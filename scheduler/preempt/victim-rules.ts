@@ -19,6 +19,7 @@ import { partsOn, type Planning } from "./planning.ts";
 import { holdingOf, plus, requestedBy, type Holding, wholeHoldingOf } from "./shares.ts";
 import { whyNoReturn } from "./returns.ts";
 import { disk } from "../placement/filters/disk.ts";
+import { asInPool } from "../../model/job/components.ts";
 
 /** The rules of a fair pool for jobs of equal priority, in the order in which they are tried. */
 export const RULES_AMONG_EQUALS = ["consolidation", "fairShare", "longJob", "shortJob"] as const;
@@ -82,7 +83,9 @@ const CHOICES: Readonly<Record<Exclude<SearchRule, "priority">, (search: Search)
   /** Jobs of users who hold more, first of the user who holds the most. */
   fairShare: (search) => ({
     targets: listOfRicherUsers(search),
-    surcharge: (target) => RANK / search.plan.shares.partHeldBy(target) + priceIdle(search, target),
+    surcharge: (target) =>
+      RANK / search.plan.shares.partHeldBy(asInPool(target, search.job.spec.pool)) +
+      priceIdle(search, target),
     permits: (victims, nodes) =>
       keepsAsMuch(search, victims, holdingOn(search, nodes)) && idlesFew(search, victims, nodes),
   }),
@@ -238,8 +241,8 @@ export function keepsAsMuch(
     const some = lost.find(({ rule }) => rule === "fairShare");
     if (some === undefined) return true;
     const left = lost.reduce(
-      (held, one) => plus(held, wholeHoldingOf(search.plan.view, one.job), -1),
-      shares.heldBy(some.job),
+      (held, one) => plus(held, wholeHoldingOf(search.plan.view, one.job, job.spec.pool), -1),
+      shares.heldBy(asInPool(some.job, job.spec.pool)),
     );
     return shares.partOf(job.spec.pool, left) >= own;
   });

@@ -12,7 +12,13 @@ import { PreemptionCandidates, sumPrices, type Preemptor, type VictimChoice } fr
 import { isOfShortKind, isShort } from "./idle-gpus.ts";
 import type { PendingReleases } from "./pending-releases.ts";
 import type { Planning } from "./planning.ts";
-import { buildRule, outranksRunningJob, type SearchRule, type Unprotected } from "./victim-rules.ts";
+import {
+  buildRule,
+  outranksRunningJob,
+  type SearchRule,
+  type Unprotected,
+  type VictimRule,
+} from "./victim-rules.ts";
 import { nameDiskShortages } from "../../model/job/disk-shortage.ts";
 
 /** Each chain costs a search of all nodes. Beyond so many in one plan, a victim has only its own price. */
@@ -42,12 +48,7 @@ export class VictimSearch {
    * @param lenders the jobs whose reservations the job may use
    */
   find(job: JobRecord, name: SearchRule, lenders: readonly JobId[] = []): VictimChoice | null {
-    const rule = buildRule(name, {
-      job,
-      plan: this.#plan,
-      listUnprotected: this.#listUnprotected,
-      priceOf: this.#priceOf,
-    });
+    const rule = this.#buildRule(job, name);
     if (rule === null) return null;
     const preemptor = { job, rule, lenders };
     // A victim's chain is priced only once it is chosen. If that makes it dearer, others may now be cheaper.
@@ -74,6 +75,20 @@ export class VictimSearch {
     if (listPreemptors(job).some((id) => view.preemptionCosts.has(id))) return false;
     // Its limit may be too short to be worth some victim's stop.
     return maxRunSeconds === undefined || maxRunSeconds * 1_000 >= this.#findDearestStopMs(pool);
+  }
+
+  /** A quick test. If it fails, `find` finds nothing. */
+  hasTargets(job: JobRecord, name: SearchRule): boolean {
+    return this.#buildRule(job, name) !== null;
+  }
+
+  #buildRule(job: JobRecord, name: SearchRule): VictimRule | null {
+    return buildRule(name, {
+      job,
+      plan: this.#plan,
+      listUnprotected: this.#listUnprotected,
+      priceOf: this.#priceOf,
+    });
   }
 
   #buildCandidates(preemptor: Preemptor): PreemptionCandidates {

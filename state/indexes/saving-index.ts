@@ -1,12 +1,13 @@
 import type { JobId, PoolId } from "../../model/ids.ts";
 import { activeAttempt, isLive, type JobRecord, type JobSummary } from "../../model/job/job.ts";
 import { savesItsWork } from "../protection.ts";
+import { asInPool, listPools } from "../../model/job/components.ts";
 
 type Jobs = Map<JobId, JobRecord>;
 
 const NO_USERS: ReadonlyMap<string, Jobs> = new Map();
 
-/** The jobs that fair preemption looks at: see `savesItsWork`. */
+/** The jobs that fair preemption looks at: see `savesItsWork`. A job with components is in each of their pools, by `asInPool`. */
 export class SavingIndex {
   readonly #byPool = new Map<PoolId, Map<string, Jobs>>();
   readonly #backfilling: Jobs = new Map();
@@ -31,17 +32,20 @@ export class SavingIndex {
   }
 
   #add(job: JobRecord): void {
-    const users = this.#byPool.get(job.spec.pool) ?? new Map<string, Jobs>();
-    const jobs = users.get(job.submittedBy) ?? new Map<JobId, JobRecord>();
-    this.#byPool.set(job.spec.pool, users.set(job.submittedBy, jobs.set(job.id, job)));
+    for (const pool of listPools(job.spec)) {
+      const users = this.#byPool.get(pool) ?? new Map<string, Jobs>();
+      const jobs = users.get(job.submittedBy) ?? new Map<JobId, JobRecord>();
+      this.#byPool.set(pool, users.set(job.submittedBy, jobs.set(job.id, asInPool(job, pool))));
+    }
     if (activeAttempt(job)?.backfills !== undefined) this.#backfilling.set(job.id, job);
   }
 
   #delete({ id, spec, submittedBy }: JobRecord): void {
-    const users = this.#byPool.get(spec.pool);
-    const jobs = users?.get(submittedBy);
-    jobs?.delete(id);
-    if (jobs?.size === 0) users?.delete(submittedBy);
+    for (const users of listPools(spec).map((pool) => this.#byPool.get(pool))) {
+      const jobs = users?.get(submittedBy);
+      jobs?.delete(id);
+      if (jobs?.size === 0) users?.delete(submittedBy);
+    }
     this.#backfilling.delete(id);
   }
 }

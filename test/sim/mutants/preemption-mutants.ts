@@ -12,7 +12,7 @@ export const PREEMPTION_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "scheduler/preempt/victim-rules.ts",
-        find: "wholeHoldingOf(search.plan.view, one.job), -1)",
+        find: "wholeHoldingOf(search.plan.view, one.job, job.spec.pool), -1)",
         put: "holdingOf(one.job, []))",
       },
       { file: PROTECTION, find: "listPreemptors(job).includes(victim.id)", put: "false" },

@@ -132,7 +132,17 @@ export class ComponentPromises {
           const leaves = holder.state.kind === "terminating" || gone.includes(mainId(holder));
           return leaves ? free : free - held.gpus.length;
         }, GPUS_PER_NODE);
-      return fitsOn(nodes.map(countFree), [submit, ...(submit.sidecars ?? [])]);
+      // A component without parts goes to free nodes or new machines.
+      const isPartial =
+        parts.length < [submit, ...(submit.sidecars ?? [])].reduce((sum, one) => sum + one.nodeCount, 0);
+      const rentable =
+        (world.scenario.rented?.most ?? 0) -
+        world.listNodes().filter((node) => world.state.cloud.machines.has(node)).length;
+      const free =
+        isPartial && rentable > 0
+          ? [...world.listNodes().map(countFree), ...Array<number>(rentable).fill(GPUS_PER_NODE)]
+          : nodes.map(countFree);
+      return fitsOn(free, [submit, ...(submit.sidecars ?? [])]);
     };
     const { user, gpus = Infinity } = world.scenario.quota ?? {};
     const isAboveQuota = user === submit.user && parts.reduce((sum, part) => sum + part.gpus, 0) > gpus;
