@@ -3,6 +3,7 @@ import type { DefaultsLookup, JobDefaults } from "../model/pool/pool-rules.ts";
 import { notSupportedYet } from "./batch-ai/not-supported.ts";
 import { describeProperties } from "../model/text/properties.ts";
 import { canonical, withLongNames } from "./canonical.ts";
+import { suitsServers } from "./components/component-rules.ts";
 import { toShortPath } from "../model/job/long-names.ts";
 import { hasSeveralParts, sizeOf } from "./implied.ts";
 import { DEFAULT_POOL, jobFileOf, type JobFile } from "./job-file.ts";
@@ -70,6 +71,7 @@ export function describeDroppedDefaults(
 }
 
 function suits(name: string, job: JobFile): boolean {
+  if (job.components !== undefined && job.ready !== undefined && !suitsServers(name)) return false;
   if (name === "shared") return hasSeveralParts(job);
   if (!SIZE.includes(name)) return true;
   // A launcher that starts eight ranks on a node expects eight GPUs there.

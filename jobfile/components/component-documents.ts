@@ -9,6 +9,7 @@ import { overlay } from "../overlay.ts";
 import { nativeJobFile, OF_COMPONENT } from "../schema/job-file-schema.ts";
 import { SettingError } from "../settings.ts";
 import { listVariables } from "../variable-list.ts";
+import { suitsServers } from "./component-rules.ts";
 
 /**
  * A whole job for each component. Its `components` has only the names, by which the rules know such a job. The result is
@@ -23,10 +24,11 @@ export function documentsOfComponents(job: Entries): ReadonlyMap<string, Entries
   const { own: defaults, whole } = splitProperties(job);
   // Only servers take this default.
   const { readyTimeout: _, ...ofOthers } = defaults;
+  const ofServers = Object.fromEntries(Object.entries(defaults).filter(([name]) => suitsServers(name)));
   const documents = new Map<string, Entries>();
   for (const [name, patch] of written) {
     if (!isObject(patch)) continue;
-    const own = layOver(patch["ready"] ? defaults : ofOthers, splitProperties(patch).own);
+    const own = layOver(patch["ready"] ? ofServers : ofOthers, splitProperties(patch).own);
     documents.set(name, { ...whole, ...own, components: names });
   }
   return documents;

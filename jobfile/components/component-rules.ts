@@ -17,6 +17,11 @@ const NOT_WITH_COMPONENTS = {
 
 type Refused = keyof typeof NOT_WITH_COMPONENTS;
 
+/** Whether a component with `ready` takes this default. It may idle while the others work, which is no hang. */
+export function suitsServers(property: string): boolean {
+  return property !== "onHang" && property !== "hangAfter";
+}
+
 export function faultBesideComponents(property: Refused | "spot"): Fault {
   const found = (what: string): string => `${what} in a job with components`;
   if (property === "spot")

@@ -112,6 +112,17 @@ test("each component takes its own pool's defaults, and the whole those of the m
   expect(specs["train"]).toMatchObject({ shape: { gpus: 2 }, shared: false });
 });
 
+test("a server may idle, so it takes no default for hangs from the top level or its pool", () => {
+  const hang = { onHang: "restart", hangAfter: "1m" } as const;
+  const three = { components: { gen, own: { ...gen, onHang: "fail" }, train } };
+  for (const specs of [specsOf({ ...hang, ...three }), specsOf(three, () => hang)]) {
+    expect(specs["train"]).toMatchObject({ onHang: "restart", hangAfterSeconds: 60 });
+    expect(specs["own"]).toMatchObject({ onHang: "fail", hangAfterSeconds: 300 });
+    expect(specs["gen"]).not.toHaveProperty("onHang");
+    expect(specs["gen"]).not.toHaveProperty("hangAfterSeconds");
+  }
+});
+
 test("a warning names its component, unless all have it", () => {
   const { warning } = parse({
     onNodeLost: "wait",
