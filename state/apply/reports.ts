@@ -6,6 +6,7 @@ import type { ApplyResult, NoteCheckpoint, ReportPart } from "../../model/comman
 import { DISK_FILLED_BY, hasFailedSince, type PartReport } from "../../model/job/part-report.ts";
 import { cutOffPart } from "../../model/node/network-survey.ts";
 import type { CheckpointRecord } from "../../model/job/checkpoint.ts";
+import { allTasksDone } from "../../model/job/tasks-done.ts";
 import { partHasTasks } from "../../model/job/ranks.ts";
 import {
   isLive,
@@ -428,9 +429,3 @@ function diskFailure(attempt: Attempt): string | null {
  * In a running attempt, a part has exited or stopped only if its tasks succeeded. Any other end would have ended the
  * attempt.
  */
-function allTasksDone(job: Pick<JobRecord, "spec">, attempt: Attempt): boolean {
-  return attempt.parts.every(
-    ({ progress }, index) =>
-      !partHasTasks(job.spec, index) || progress.kind === "exited" || progress.kind === "stopped",
-  );
-}

@@ -6,6 +6,7 @@ import { eventsOf } from "../../../state/events/events.fixture.ts";
 import { TestCluster, testComponents } from "../../../state/testing/cluster.fixture.ts";
 import { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import { caller, contextOf } from "../api.fixture.ts";
+import { explainCalls } from "./explain-calls.ts";
 import { getJob, listJobs } from "./job-calls.ts";
 import { findEndedJobs } from "./removal-calls.ts";
 import { searchJobs } from "./search-jobs.ts";
@@ -25,10 +26,10 @@ class Grpo extends TestCluster {
   );
   readonly user = caller("alice");
 
-  constructor() {
+  constructor(hasServer = true) {
     super();
     for (const node of ["a", "b"]) this.register(node);
-    const components = { gen: { ...gpus(4), ready: "/health" }, train: gpus(2) };
+    const components = { train: gpus(2), gen: { ...gpus(4), ...(hasServer && { ready: "/health" }) } };
     this.submit(testComponents(components, { name: "grpo", maxRunSeconds: 3_600 }));
   }
 
@@ -94,6 +95,17 @@ describe("a job with components", () => {
     const mesh = new Grpo().startServer();
     const [limit] = /until \S+/.exec((await mesh.show(GEN)).reason ?? "") ?? ["a limit"];
     expect((await mesh.startTrainer().show(TRAIN)).reason).toContain(limit);
+  });
+
+  it("says which component has ended, and which one it waits for", async () => {
+    const mesh = new Grpo(false);
+    mesh.startServer().exit(TRAIN, "a");
+    const reason = "train has ended; waits for gen, which has no ready; to end the job: gpumesh job cancel 1";
+    const job = await mesh.show(TRAIN);
+    expect(job).toMatchObject({ state: "running", components: [{ state: "ended" }, { state: "running" }] });
+    expect(job.reason).toContain(reason);
+    const { explainJob } = explainCalls(() => []);
+    expect((await explainJob(mesh.context, { jobId: TRAIN }, mesh.user)).summary).toContain(reason);
   });
 
   it("names the nodes of all components while it stops", async () => {

@@ -2,6 +2,7 @@ import { defined } from "../../../model/defined.ts";
 import { isSidecar, mainId, nameComponent, inComponent } from "../../../model/job/components.ts";
 import { activeAttempt, isWholeJob, type JobSummary } from "../../../model/job/job.ts";
 import { serverAddress, serverPort } from "../../../model/job/server.ts";
+import { allTasksDone } from "../../../model/job/tasks-done.ts";
 import { sumGoodput, type Goodput } from "../../../model/metrics/goodput.ts";
 import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import type { JobComponent } from "../../../proto/gen/gpumesh/v1/JobComponent.ts";
@@ -58,12 +59,29 @@ function presentComponent(record: JobSummary, job: Job): JobComponent {
     pool: spec.pool,
     nodeCount: spec.nodeCount,
     ...defined({ gpus: job.gpus }),
-    state: state.kind,
+    state: hasEndedAlone(record) ? "ended" : state.kind,
     nodes: parts.flatMap(({ node }) => node ?? []),
     ...(attempt && { address: serverAddress(attempt), port: serverPort(attempt) }),
     readyAtMs: job.server?.readyAtMs ?? 0,
     command: job.invocation?.command ?? "",
   };
+}
+
+/** Its tasks have succeeded, and it keeps its nodes while other components work on. */
+function hasEndedAlone(record: JobSummary): boolean {
+  return isWholeJob(record) && record.state.kind === "running" && allTasksDone(record, record.state.attempt);
+}
+
+/** Empty unless a component has ended before the others. A server that lacks `ready` would be awaited for ever. */
+function describeEnd(components: readonly JobComponent[], id: number): string {
+  const { ended = [], running = [] } = Object.groupBy(
+    components.filter(({ isServer }) => !isServer),
+    ({ state = "" }) => state,
+  );
+  if (ended.length === 0 || running.length === 0) return "";
+  const names = (some: readonly JobComponent[]): string => some.map(({ name }) => name).join(", ");
+  const have = ({ length }: readonly JobComponent[]): string => (length === 1 ? "has" : "have");
+  return `${names(ended)} ${have(ended)} ended; waits for ${names(running)}, which ${have(running)} no ready; to end the job: gpumesh job cancel ${id}`;
 }
 
 function presentWhole(main: Shown, sidecars: readonly Shown[]): Job {
@@ -81,13 +99,14 @@ function presentWhole(main: Shown, sidecars: readonly Shown[]): Job {
     ...ofSidecars((one) => one.idleWarning),
   ];
   const lost = [job.lostFiles, ...ofSidecars((one) => one.lostFiles)].filter(Boolean);
+  const reasons = [describeEnd(components, main.record.id), idleWarning ?? job.reason];
   return {
     ...job,
     components,
     nodeCount: nodes.size || components.reduce((sum, { nodeCount = 0 }) => sum + nodeCount, 0),
     startedAtMs: findStart(all),
     reason:
-      paused?.reason ?? (job.state === "starting" ? describeStart(all) : (idleWarning ?? job.reason ?? "")),
+      paused?.reason ?? (job.state === "starting" ? describeStart(all) : reasons.filter(Boolean).join("; ")),
     secrets: [...new Set(all.flatMap((one) => one.job.secrets ?? []))],
     ...defined({ pause: paused?.pause, idleWarning, lostFiles: lost.join("\n") || undefined }),
     ...presentWarnings(job.warning, ...ofSidecars((one) => one.warning)),

@@ -25,6 +25,9 @@ export interface JobComponent {
   'pool'?: (string);
   'nodeCount'?: (number);
   'gpus'?: (number | string);
+  /**
+   * As in Job, or `ended` if its tasks have succeeded and the job still runs.
+   */
   'state'?: (string);
   /**
    * The nodes of its newest attempt; empty while it is queued.
@@ -73,6 +76,9 @@ export interface JobComponent__Output {
   'pool': (string);
   'nodeCount': (number);
   'gpus'?: (number);
+  /**
+   * As in Job, or `ended` if its tasks have succeeded and the job still runs.
+   */
   'state': (string);
   /**
    * The nodes of its newest attempt; empty while it is queued.
