@@ -27,6 +27,7 @@ import type { StateView } from "../../state/state-view.ts";
 import { awaitedFolderFaults } from "./awaited-folders.ts";
 import type { Demands } from "./demands.ts";
 import { inputFaults, inputInPlaceFaults, inputSaveFaults, type Input, type Source } from "./input-faults.ts";
+import { separateSaveFaults } from "./sharing.ts";
 import { awaitedServerFaults, ownServerFaults } from "./server-faults.ts";
 import { listForeign, thingsOf } from "./workspaces.ts";
 
@@ -72,6 +73,8 @@ export const RULES = {
     return faults.length > 0 ? faults : awaitedFolderFaults(view, spec, submittedBy, links);
   },
   resumeArgs: ({ spec }) => resumeArgsFaults(spec),
+  oneSaver: ({ spec }) => oneSaverFaults(spec),
+  separateSaves: ({ spec }) => separateSaveFaults(spec),
   server: ({ view, spec, links }) => [
     ...awaitedServerFaults(view, spec, links),
     ...ofEachComponent(spec, (one) => ownServerFaults(view, one)),
@@ -128,6 +131,36 @@ function resumeArgsFaults(spec: JobSpec): readonly Fault[] {
   if (!why) return [];
   const allowed = `${why}. Remove --resume-args, and write this after the training's arguments: \${GPUMESH_RESUMED:+${resumeArgs}}`;
   return [{ path: "resumeArgs", found: JSON.stringify(resumeArgs), allowed }];
+}
+
+/** These properties reach only the main component, which must therefore be the only one that may save. */
+function oneSaverFaults({
+  component,
+  sidecars = [],
+  resumeArgs,
+  savesOnNotice,
+  onPreempt,
+}: JobSpec): readonly Fault[] {
+  const rivals = sidecars.filter(({ ready }) => ready === undefined).map(({ name }) => name);
+  if (rivals.length === 0) return [];
+  const why = `only with one component that is no server, but ${component?.name} and ${rivals.join(" and ")} may each be the training`;
+  const refuse = (path: string, value: string | true | undefined, instead: string): readonly Fault[] =>
+    value === undefined
+      ? []
+      : [{ path, found: JSON.stringify(value), allowed: `${why}. Remove it, and ${instead}` }];
+  return [
+    ...refuse(
+      "resumeArgs",
+      resumeArgs,
+      `write this after the training's arguments: \${GPUMESH_RESUMED:+${resumeArgs}}`,
+    ),
+    ...refuse(
+      "savesOnNotice",
+      savesOnNotice,
+      "touch $GPUMESH_CHECKPOINT_MARK after each save, also after that at SIGTERM",
+    ),
+    ...refuse("onPreempt", onPreempt, "let the training save at SIGTERM"),
+  ];
 }
 
 function whyNotAppended(line: string): string | null {

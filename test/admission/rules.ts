@@ -64,6 +64,17 @@ export const ROWS: Record<
       notBy: /^map|new command|rerun --set/,
     },
   ],
+  oneSaver: [
+    {
+      ...inSidecar({}, { checkpoint: "out", resumeArgs: "-r" }),
+      says: /main and side.*GPUMESH_RESUMED:\+-r/,
+    },
+    { ...inSidecar({}, { savesOnNotice: true }), says: /main and side.*GPUMESH_CHECKPOINT_MARK/ },
+    { ...inSidecar({}, { onPreempt: "./save" }), says: /main and side.*SIGTERM/ },
+  ],
+  separateSaves: [
+    { ...inSidecar({}, { checkpoint: "out", shared: false }), says: /saves of component side/ },
+  ],
   server: [
     { job: { readyTimeout: "1m" }, says: /only with ready/ },
     { ...inSidecar({ env: { PORT: "80" } }), says: /components.side.env/ },
