@@ -61,5 +61,8 @@ export function describeMissingMetric({ id, spec, state, reading }: JobSummary):
   if (name === undefined || state.kind !== "succeeded" || reading === undefined || reading.last) return "";
   const { otherNames = [] } = reading;
   const instead = otherNames.length === 0 ? "" : `, only ${otherNames.join(", ")}`;
-  return `job ${id} reported no ${name}${instead}: correct the metric's name, or print a line such as ${name}=0.31`;
+  const source = spec.component
+    ? `. Only component ${spec.component.name} is read, the first that is no server: list the one that prints ${name} first`
+    : "";
+  return `job ${id} reported no ${name}${instead}: correct the metric's name, or print a line such as ${name}=0.31${source}`;
 }
