@@ -14,7 +14,12 @@ import {
   withoutRepeats,
 } from "./components/component-documents.ts";
 import { listComponentFiles } from "./components/component-files.ts";
-import { faultsOfWhole, nameWarnings, warnOfUnusedDefaults } from "./components/component-rules.ts";
+import {
+  faultsOfWhole,
+  nameWarnings,
+  warnOfMisspeltAddresses,
+  warnOfUnusedDefaults,
+} from "./components/component-rules.ts";
 import { faultOfKind } from "./text/file-kind.ts";
 import { batchAiJobFile, nativeJobFile, type CheckedProperties } from "./schema/job-file-schema.ts";
 import { faultsOfRules } from "./job-rules.ts";
@@ -147,7 +152,10 @@ function* checkComponents(written: Entries, defaults: DefaultsLookup): Pausable<
   const values = all.flatMap(([name, { secretValues }]) =>
     [...secretValues].map(([secret, value]) => [componentPath(name, secret), value] as const),
   );
-  const warnings = all.map(([name, { warning }]) => [name, warning === undefined ? [] : [warning]] as const);
+  const warnings = all.map(([name, { job, warning }]) => {
+    const misspelt = warnOfMisspeltAddresses(splitProperties({ ...job }).own, [...jobs.keys()]);
+    return [name, warning === undefined ? misspelt : [warning, ...misspelt]] as const;
+  });
   const ofDefaults = warnOfUnusedDefaults(splitProperties(written).own, components);
   const warning = [...ofDefaults, ...nameWarnings(warnings)].join("; ");
   return {

@@ -1,5 +1,6 @@
 import type { Fault } from "../../model/fault.ts";
 import { COMPONENTS_MAX } from "../../model/job/components.ts";
+import { addressVariable } from "../../model/job/server.ts";
 import { canonical } from "../canonical.ts";
 import { isObject, type Entries } from "../merge-patch.ts";
 import type { DocumentView, Report } from "../text/document-view.ts";
@@ -58,6 +59,16 @@ export function warnOfUnusedDefaults(defaults: Entries, components: Entries): re
       ([name]) =>
         `${name} has no effect, because each component sets its own: use --set components.NAME.${name}=VALUE`,
     );
+}
+
+/** Warns of each address in a component that differs from another's only by case. Any other may be that of a server in `after`. */
+export function warnOfMisspeltAddresses(own: Entries, names: readonly string[]): readonly string[] {
+  const known = names.map(addressVariable);
+  const written = new Set(JSON.stringify(own).match(/GPUMESH_ADDRESS_\w+/g));
+  return [...written.difference(new Set(known))].flatMap((variable) => {
+    const meant = known.find((one) => one.toLowerCase() === variable.toLowerCase());
+    return meant === undefined ? [] : `$${variable} is the address of no component: write $${meant}`;
+  });
 }
 
 /** The faults of the components together. @param documents from `documentsOfComponents` */

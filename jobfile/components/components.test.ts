@@ -132,6 +132,14 @@ test("a warning names its component, unless all have it", () => {
   expect(warning).toMatch(/^component gen: spread has no effect[^;]*; nodeTimeout has no effect[^;]*$/);
 });
 
+test("an address that misspells a component's name gets a warning with the right one", () => {
+  const warn = (more: object) => parse({ components: { gen, train: { ...train, ...more } } }).warning;
+  const expected = /component train: \$GPUMESH_ADDRESS_GEN .*write \$GPUMESH_ADDRESS_gen$/;
+  expect(warn({ command: "train $GPUMESH_ADDRESS_GEN" })).toMatch(expected);
+  expect(warn({ command: "train ${GPUMESH_ADDRESS_GEN}/v1" })).toMatch(expected);
+  expect(warn({ command: "train $GPUMESH_ADDRESS_gen $GPUMESH_ADDRESS_awaited" })).toBeUndefined();
+});
+
 test("a default that all components replace gets a warning", () => {
   const { warning } = parse({
     gpus: 2,
