@@ -1,8 +1,9 @@
 import { isFrozen } from "../../migration/frozen.ts";
 import { defined } from "../../model/defined.ts";
+import type { Fault } from "../../model/fault.ts";
 import { hasCodeFolder, namesJobTemp } from "../../model/job/code-folder.ts";
 import { listComponents } from "../../model/job/components.ts";
-import { findFolderInPlace } from "../../model/job/in-place.ts";
+import { findFolderInPlace, runsInPlace } from "../../model/job/in-place.ts";
 import type { JobSpec } from "../../model/job/job.ts";
 import { locatePath } from "../../model/job/locate-path.ts";
 import { findSharedDirectory } from "../../model/job/shared-directory.ts";
@@ -40,6 +41,23 @@ export function warnOfSeparateFolders(view: StateView, spec: JobSpec): string | 
   const doubt = emptyPool && `, because pool ${emptyPool} has no machine yet, and new ones may lack sshfs`;
   const cause = isUpgrading(view) ? ", because the mesh's upgrade is not finished" : (doubt ?? "");
   return `${separate}${cause}: add --shared for one folder, or --no-shared to keep them apart`;
+}
+
+/** Only the main component's folder is saved, so a second program in a folder of its own would restart without its saves. */
+export function separateSaveFaults(spec: JobSpec): readonly Fault[] {
+  const { checkpoint, sharedWorkingDirectory, sidecars } = spec;
+  const other = sidecars?.find(({ ready }) => ready === undefined);
+  if (checkpoint === undefined || other === undefined) return [];
+  const place = locatePath(checkpoint.path);
+  const isInOwnCopy = place === "workingDirectory" && !sharedWorkingDirectory && !runsInPlace(spec);
+  if (!isInOwnCopy && place !== "ownFolder") return [];
+  return [
+    {
+      path: "checkpoint",
+      found: `${checkpoint.path}, where the saves of component ${other.name} would be lost, because it has a folder of its own`,
+      allowed: "a directory that all components see: a relative path with shared: true, or one on a volume",
+    },
+  ];
 }
 
 /** Nodes of the last release cannot share a folder without sshfs. */

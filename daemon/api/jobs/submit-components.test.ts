@@ -161,6 +161,16 @@ it.each([
   expect((await (await openMesh()).submit(job, more)).faults).toMatchObject([{ path }]);
 });
 
+it("refuses a checkpoint that would lack the saves of a component with a folder of its own", async () => {
+  const { submit } = await openMesh();
+  const job = { checkpoint: "out", shared: false, components: { train, evaluate: train } };
+  expect((await submit(job)).faults).toMatchObject([
+    { path: "checkpoint", allowed: expect.stringContaining("shared: true") },
+  ]);
+  expect((await submit({ ...job, components: { gen, train } })).faults).toEqual([]);
+  expect((await submit({ ...job, shared: undefined })).faults).toEqual([]);
+});
+
 it("refuses components during a rolling upgrade", async () => {
   const { state, submit } = await openMesh();
   if (state.mesh) state.setMesh({ ...state.mesh, format: 9 });
