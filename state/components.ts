@@ -1,6 +1,7 @@
 import { isSidecar, mainId, nameComponent, sidecarId, splitComponents } from "../model/job/components.ts";
 import { jobId } from "../model/ids.ts";
 import { isLive, UNTRIED, type JobRecord, type JobSummary } from "../model/job/job.ts";
+import { findLastRun, hasLeftFiles } from "../model/job/last-run.ts";
 import { isReady } from "../model/job/server.ts";
 import type { PlanView } from "./planning/what-if.ts";
 
@@ -26,6 +27,11 @@ export function listRecords(view: View, job: JobSummary): readonly JobSummary[] 
 /** The same for a job that has not ended. Its components end together. */
 export function listLiveRecords(view: View, job: JobRecord): readonly JobRecord[] {
   return listRecords(view, job).filter(isLive);
+}
+
+/** Whether any component of the job may have written a file so far. */
+export function hasResults(view: View, job: JobSummary): boolean {
+  return findLastRun(job) !== undefined && listRecords(view, job).some(hasLeftFiles);
 }
 
 /** The components that may start now. Once all are prepared, these are the servers. Once those are ready, all others follow. */

@@ -33,6 +33,8 @@ export const jobInput = z.object({
         writtenFrom: time.exactOptional(),
         /** The index of a map's task that belongs to another array, which has repeated it. */
         index: count.exactOptional(),
+        /** It is of this component, which counts as further nodes of the job `main`. */
+        sidecar: z.object({ main: jobNumber, name: z.string() }).exactOptional(),
         /** If no node has the files, the job runs without them. */
         isOptional: z.literal(true).exactOptional(),
       }),

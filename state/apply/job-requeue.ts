@@ -9,7 +9,6 @@ import {
   type Requeue,
 } from "../../model/job/job-change.ts";
 import type { JobRecord } from "../../model/job/job.ts";
-import { hasLeftFiles } from "../../model/job/last-run.ts";
 import { isResubmittable } from "../../model/job/sweep.ts";
 import { startsBefore } from "../../model/job/time-limits.ts";
 import { formatInstant } from "../../model/text/instant.ts";
@@ -30,7 +29,7 @@ import { pinBestTrials } from "../sweep-outcome.ts";
 import { reopenJob } from "../transition.ts";
 import { unpinImage } from "./pin-image.ts";
 import { withDiskShortages } from "../../model/job/disk-shortage.ts";
-import { listRecords } from "../components.ts";
+import { hasResults, listRecords } from "../components.ts";
 
 /** Queues a running or ended job again under its number. Of an array or a sweep, it requeues the jobs that have nodes. */
 export function requeue(
@@ -147,7 +146,7 @@ function whyInUse(state: State, job: JobRecord): string | null {
   const { id, spec } = job;
   const reader = neededInputs(state).get(id);
   // The jobs after an unfinished array wait for the requeued task too.
-  const hasPassedOn = hasLeftFiles(job) && endOf(state, spec.member?.array ?? id) !== "open";
+  const hasPassedOn = hasResults(state, job) && endOf(state, spec.member?.array ?? id) !== "open";
   if (reader !== undefined && (job.state.kind === "succeeded" || hasPassedOn))
     return `job ${reader} needs this job's output as input; wait for job ${reader}, or cancel it`;
   return whyRunIsTaken(state, spec.resumes?.first ?? id);

@@ -1,3 +1,4 @@
+import { mainId } from "../../model/job/components.ts";
 import { instantAfter } from "../../model/clock-jump.ts";
 import { jobId, type NodeId } from "../../model/ids.ts";
 import { activeAttempt, endedAttempts } from "../../model/job/job.ts";
@@ -136,9 +137,9 @@ function forJobFiles(lookup: CatalogueLookup, { kind, id }: StoredFiles): Verdic
   if (job === undefined)
     return isPurged(view, jobId(number)) ? DELETE : keep("the state does not know the job");
   if (job.removed !== undefined) return DELETE;
-  if (kind === "job" && view.files.exporting.has(job.id)) return keep("they are not exported yet");
+  if (kind === "job" && view.files.exporting.has(mainId(job))) return keep("they are not exported yet");
   if (kind === "job")
-    return "endedAt" in job.state && !lookup.isInput(job.id)
+    return "endedAt" in job.state && !lookup.isInput(mainId(job))
       ? { kind: "retention", ageMs: Math.max(0, now - instantAfter(view, job.state.endedAt, 0)) }
       : keep("a job that has not ended needs them");
 

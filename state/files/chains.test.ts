@@ -7,7 +7,10 @@ import type { Dependency, JobSpec } from "../../model/job/job.ts";
 import { endedDetails } from "../../model/job/job-change.ts";
 import { NODE_TIMEOUT_MS_DEFAULT } from "../../model/job/pause.ts";
 import { resultsKey } from "../../model/job/results.ts";
-import { TestCluster } from "../testing/cluster.fixture.ts";
+import { sidecarId } from "../../model/job/components.ts";
+import { hasLeftFiles } from "../../model/job/last-run.ts";
+import { ofInputs } from "../artifacts/catalogue.ts";
+import { TestCluster, testComponents } from "../testing/cluster.fixture.ts";
 import { runToEnd } from "../testing/run-to-end.fixture.ts";
 import { withChain } from "./chains.ts";
 import { locateInputs } from "./inputs.ts";
@@ -275,3 +278,25 @@ it("a sweep whose chain is broken starts no trial", () => {
   cluster.must({ kind: "submitTrial", at: cluster.now, spec: { ...spec, trial, copiedFrom: "/data" } });
   expect(cluster.state.sweeps.get(id)?.stopped).toContain("from one folder");
 });
+
+it.each([false, true])(
+  "a job gets the files of all components (the main one left only logs: %s)",
+  (onlyLogs) => {
+    const whole = cluster.submit(testComponents({ train: {}, evaluate: {} }, HERE));
+    const records = [whole, sidecarId(whole, 0)] as const;
+    const readers = [submit(after(whole)), submit({ ...after(whole), inputsFrom: [whole] })];
+    cluster.must({ ...cluster.plan(whole, "n1"), sidecars: [cluster.plan(records[1], "n2")] });
+    for (const job of records) cluster.prepare(job);
+    cluster.start(whole);
+    cluster.exit(whole, "n1");
+    cluster.exit(records[1], "n2");
+    cluster.must(
+      cluster.report(whole, "n1", { kind: "stopped", exits: [], ...(onlyLogs && { noResults: true }) }),
+    );
+    cluster.stop(records[1]);
+    expect(hasLeftFiles(cluster.job(whole))).toBe(!onlyLogs);
+    const kept = Array.from(ofInputs(cluster.state), ({ id }) => id);
+    expect(kept).toContain(resultsKey(records[1], 1, nodeId("n2")));
+    for (const reader of readers) expect(run(reader)).toEqual(records);
+  },
+);

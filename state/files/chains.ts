@@ -13,9 +13,9 @@ import {
   needsEnd,
 } from "../../model/job/job.ts";
 import { INPUT_TASKS_MAX, OPTIONAL_SOURCES_MAX, type ChainCut } from "../../model/job/inputs.ts";
-import { hasLeftFiles } from "../../model/job/last-run.ts";
 import { resultsKey } from "../../model/job/results.ts";
 import { endOf } from "../dependencies.ts";
+import { hasResults } from "../components.ts";
 import type { StateView } from "../state-view.ts";
 
 type Link = NonNullable<JobSpec["follows"]>[number];
@@ -119,7 +119,7 @@ export function whyChainIsBroken(view: StateView, reader: Reader): string | null
   const byTask = new Set(reader.spec.follows?.filter((link) => link.byTask).map(({ job }) => job));
   for (const { job, isSource, isOptional, whole } of walk(view, reader, new Set())) {
     const { copiedFrom: other } = job.spec;
-    const mayLeaveFiles = !isTerminal(job.state) || hasLeftFiles(job);
+    const mayLeaveFiles = !isTerminal(job.state) || hasResults(view, job);
     if (
       code !== undefined &&
       mayLeaveFiles &&
@@ -131,7 +131,7 @@ export function whyChainIsBroken(view: StateView, reader: Reader): string | null
     )
       return `job ${job.id} belongs to the folder ${other}, so its files cannot reach a copy of ${own}. Submit both jobs from one folder; or, ${ONLY_WAIT}`;
     if (!isSource) continue;
-    if (job.removed !== undefined && hasLeftFiles(job))
+    if (job.removed !== undefined && hasResults(view, job))
       return `this job would start from the files of job ${job.id}, which was removed; ${ONLY_WAIT}`;
     if (whole === undefined || tasks.has(whole) || byTask.has(whole)) continue;
     const array = view.array(whole);
@@ -207,7 +207,7 @@ function* walk(
       const isSource = isWanted(job, how);
       if (!yielded.has(id)) {
         yield { job, isSource, isOptional, whole };
-        if (isSource && isOptional && hasLeftFiles(job)) optionalSources += 1;
+        if (isSource && isOptional && hasResults(view, job)) optionalSources += 1;
       }
       if (isSource) yielded.add(id);
       if (!how.isLast) addEarlier(job.spec, isSource, isOptional);
@@ -217,7 +217,7 @@ function* walk(
 /** Null if the optional sources go on through this job or array. One that has left no files never ends them. */
 function whyCut(view: StateView, id: JobId, isFull: boolean): ChainCut["why"] | null {
   const job = view.job(id);
-  const hasFiles = listJobs(view, id).some((each) => given(view.job(each), hasLeftFiles));
+  const hasFiles = listJobs(view, id).some((each) => given(view.job(each), (one) => hasResults(view, one)));
   if (!hasFiles) return null;
   if ((job ?? view.array(id))?.removed !== undefined) return "removed";
   if (job && hasExpired(view, job)) return "expired";

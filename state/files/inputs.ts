@@ -3,7 +3,6 @@ import type { JobId, NodeId } from "../../model/ids.ts";
 import { indexSet } from "../../model/index-set.ts";
 import { runsInPlace } from "../../model/job/in-place.ts";
 import type { JobInput } from "../../model/job/inputs.ts";
-import { hasLeftFiles } from "../../model/job/last-run.ts";
 import {
   isTerminal,
   type Attempt,
@@ -14,6 +13,7 @@ import {
 import { nodeTimeoutMs } from "../../model/job/pause.ts";
 import type { ResultPart } from "../../model/job/results.ts";
 import { isAllowedFailure } from "../array-outcome.ts";
+import { hasResults } from "../components.ts";
 import type { StateView } from "../state-view.ts";
 import { findCut, listRepeated, listSources, type Source } from "./chains.ts";
 import { jobOrTasks, resultParts } from "./results.ts";
@@ -36,10 +36,12 @@ export function locateInputs(
   const { spec } = reader;
   if (runsInPlace(spec)) return {};
   const sources = listSources(view, reader)
-    .filter(({ job }) => job.id !== reader.id && hasLeftFiles(job) && (isTerminal(job.state) || job.reopened))
+    .filter(
+      ({ job }) => job.id !== reader.id && hasResults(view, job) && (isTerminal(job.state) || job.reopened),
+    )
     .toSorted((a, b) => findEnd(a.job) - findEnd(b.job) || a.job.id - b.job.id);
   const awaited = spec.inputsFrom ? listFollowed(view, reader, spec.follows) : [];
-  const chained = new Set(awaited.flatMap(({ job }) => (hasLeftFiles(job) ? job.id : [])));
+  const chained = new Set(awaited.flatMap(({ job }) => (hasResults(view, job) ? job.id : [])));
   const named = (spec.inputsFrom ?? [])
     .filter((job) => !jobOrTasks(view, job).some((id) => chained.has(id)))
     .map((job) => {
@@ -125,16 +127,13 @@ function toInput(
   // The files of a failed task may be half written.
   const delivering = dropRepeated(view, ids).filter((id) => id === job || !isAllowedFailure(view, id));
   const tasks = delivering.map((id) => {
-    const { history, spec } = view.job(id) ?? {};
-    const { resumedFromAt, startedAt } = history?.at(-1) ?? {};
-    const hadFiles = (resumedFromAt ?? spec?.setup) !== undefined;
-    const start = hadFiles && typeof startedAt === "number" && { writtenFrom: startedAt };
+    const { spec } = view.job(id) ?? {};
     const index = spec?.member && spec.member.array !== job && spec.items && { index: spec.member.index };
     const isNamed = reader.inputsFrom?.some((one) => one === id || one === spec?.member?.array);
     const source = isNamed ? undefined : inherited.get(id);
     return resultParts(view, id).map((part) => ({
       ...dropLostHolders(view, { reader, now }, part, source),
-      ...start,
+      ...describeWriter(view.job(part.job)),
       ...index,
     }));
   });
@@ -150,6 +149,18 @@ function toInput(
       ...(code === undefined ? { submittedAt: copied.at } : { uploadedAt: copied.at }),
     }),
     ...(items && { batch: items.batch }),
+  };
+}
+
+function describeWriter(
+  job: JobSummary | undefined,
+): Pick<JobInput["parts"][number], "writtenFrom" | "sidecar"> {
+  const { resumedFromAt, startedAt } = job?.history.at(-1) ?? {};
+  const hadFiles = (resumedFromAt ?? job?.spec.setup) !== undefined;
+  const { main, name = "" } = job?.spec.component ?? {};
+  return {
+    ...(hadFiles && typeof startedAt === "number" && { writtenFrom: startedAt }),
+    ...(main !== undefined && { sidecar: { main, name } }),
   };
 }
 

@@ -13,6 +13,7 @@ import { findLastRun } from "../../model/job/last-run.ts";
 import { resultsKey, type NoteResultCopy, type ResultPart } from "../../model/job/results.ts";
 import { hasNotice } from "../../model/node/node.ts";
 import { isPermanent } from "../artifacts/placement.ts";
+import { listRecords } from "../components.ts";
 import { APPLIED, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
 import type { PlanView } from "../planning/what-if.ts";
@@ -22,8 +23,14 @@ import { mapSources } from "./chains.ts";
 
 type View = Pick<PlanView, "jobs" | "array" | "files">;
 
-/** Where the results of a job are. Empty unless it has run and ended, and is not removed. */
+/** Where the results of a job are, with all its components. Empty unless it has run and ended, and is not removed. */
 export function resultParts(view: View, id: JobId): readonly ResultPart[] {
+  const [job, own] = [view.jobs.get(id), listOwnResults(view, id)];
+  if (job?.spec.component === undefined || own.length === 0) return own;
+  return listRecords(view, job).flatMap((record) => listOwnResults(view, record.id));
+}
+
+function listOwnResults(view: View, id: JobId): readonly ResultPart[] {
   const job = view.jobs.get(id);
   const last = job && isTerminal(job.state) && job.removed === undefined ? findLastRun(job) : undefined;
   if (last === undefined) return [];
@@ -126,7 +133,7 @@ function notePart(state: State, part: ResultPart): boolean {
   const { parts = [] } = state.files.copied.get(job) ?? {};
   const isKnownJob = state.jobs.has(job) && state.jobs.get(job)?.removed === undefined;
   const own: ResultPart | undefined = isKnownJob ? { job, attempt, node, holders: [node] } : undefined;
-  const known = parts.find(isSame) ?? resultParts(state, job).find(isSame) ?? own;
+  const known = parts.find(isSame) ?? listOwnResults(state, job).find(isSame) ?? own;
   if (known === undefined) return false;
   const others = parts.filter((other) => !isSame(other));
   if (noSpaceOn !== undefined) {

@@ -127,6 +127,16 @@ it("fails if the nodes of a gang wrote different files to one path, but takes al
   expect(await bring("n1", "n2")).toEqual({ kind: "refused", reason, isFinal: true });
 });
 
+it("takes the components of a job as the nodes of a gang, so that none replaces another's file", async () => {
+  sh("for node in n1 n2; do echo $node >$node/run.log; done; touch -d @1 n2/run.log");
+  await Promise.all([serve("n1"), serve("n2")]);
+  const { job, parts } = toInput(1, [["n1", "n2"]]);
+  const sidecar = { job: jobId(2), sidecar: { main: job, name: "evaluate" } };
+  const input = { job, parts: parts.map((part, nth) => (nth === 0 ? part : { ...part, ...sidecar })) };
+  expect(await bringAll(input)).toEqual({ kind: "prepared" });
+  expect(sh("cd code; echo $(cat run.log run.n2+evaluate.log)")).toBe("n1 n2\n");
+});
+
 it("numbers the files that several tasks of a map wrote, as a download does", async () => {
   sh("for node in n1 n2 code; do echo $node >$node/scores.csv; done; touch n1/only");
   await Promise.all([serve("n1"), serve("n2")]);
@@ -159,7 +169,7 @@ async function resumeJob(
   expect(await bringAll(...inputs)).toEqual({ kind: "prepared" });
   sh("touch code.unpacked");
   const plan = { handle: { dir: root }, setup: {}, jobLaunch: { kind: "refused" } } as PartPlan;
-  const entry = { spec: { code: {} }, attempt: { from: {} } } as AssignedEntry;
+  const entry = { spec: { code: {} }, attempt: { from: {}, parts: [{}] } } as unknown as AssignedEntry;
   const hook = trackTree(plan);
   await hook.begin(entry, new AbortController().signal);
   sh(`until touch clock; [ clock -nt code.unpacked ]; do :; done; cd code; ${restore}`);

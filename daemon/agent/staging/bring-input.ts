@@ -112,7 +112,7 @@ async function fetchInput(
 ): Promise<Readiness> {
   // The files of a map may arrive under other names.
   const except = input.batch === undefined ? merged.listUnneeded().map((path) => `code/${path}`) : [];
-  for (const [task, parts] of Map.groupBy(input.parts, (part) => part.job)) {
+  for (const [task, parts] of Map.groupBy(input.parts, (part) => part.sidecar?.main ?? part.job)) {
     const hidden = await mesh.askMaskedValues(task, wanted.reader).catch(callErrorOf);
     if (hidden instanceof CallError) return refuseUnscreened(task, hidden);
     const fetchedParts: FetchedPart[] = [];

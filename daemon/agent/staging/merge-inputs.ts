@@ -221,13 +221,19 @@ async function chooseAmongNodes(path: string, versions: readonly Version[]): Pro
   for (const other of written) {
     if (other === newest || BYTECODE.test(path) || (await isEqual(newest, other))) continue;
     if (!mayBeSave(path) && !TABLE.test(path))
-      return written.map((one) => (one === newest ? one : { ...one, path: withLabel(path, one.part.node) }));
-    const { job } = other.part;
+      return written.map((one) =>
+        one === newest ? one : { ...one, path: withLabel(path, nameWriter(one.part)) },
+      );
+    const job = other.part.sidecar?.main ?? other.part.job;
     throw new ConflictingInputs(
-      `${newest.part.node} and ${other.part.node} wrote different versions of ${shownPath(path)} in job ${job}, and one folder cannot hold both. Give each node's files their own names, or fetch them all: gpumesh job files get ${job}`,
+      `${nameWriter(newest.part)} and ${nameWriter(other.part)} wrote different versions of ${shownPath(path)} in job ${job}, and one folder cannot hold both. Give each node's files their own names, or fetch them all: gpumesh job files get ${job}`,
     );
   }
   return [newest];
+}
+
+function nameWriter({ node, sidecar }: InputPart): string {
+  return sidecar === undefined ? node : `${node}+${sidecar.name}`;
 }
 
 /** The resumed job has the saves that it still wants. Any other is one that it has deleted, or half of one that it never got. */
