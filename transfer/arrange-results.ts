@@ -3,9 +3,14 @@ import { dirname, join } from "node:path";
 const CODE = "code/";
 const USAGE = "usage/";
 
-/** A file that a job has written, as it is listed. */
-interface JobFile {
+interface Writer {
   readonly node: string;
+  /** The name of its component, unless that is the main one. */
+  readonly sidecar?: string;
+}
+
+/** A file that a job has written, as it is listed. */
+interface JobFile extends Writer {
   readonly path: string;
   readonly size: number;
   readonly changedAtMs: number;
@@ -28,12 +33,29 @@ export interface Arrangement {
 /**
  * Gives each file of a job a relative path of its own. If the files come from several nodes, each node has a
  * folder. What the job wrote beside its code has the place that it has there, unless other files of the job are in a folder
- * of that name. A job that started empty shares such folders, unless two files would collide.
+ * of that name. A job that started empty shares such folders, unless two files would collide. Each sidecar is arranged
+ * in the same way, in a folder such as `+gen`.
+ *
+ * @param writers all that have files, or may have
  */
 export function arrangeResults<File extends JobFile>(
   files: readonly File[],
+  how: Arrangement,
+  writers: readonly Writer[] = files,
+): readonly PlacedFile<File>[] {
+  return [...Map.groupBy(files, ({ sidecar }) => sidecar)].flatMap(([sidecar, own]) => {
+    const nodes = new Set(writers.flatMap((one) => (one.sidecar === sidecar ? one.node : [])));
+    const placed = arrangeComponent(own, how, nodes.size === 1);
+    return sidecar === undefined
+      ? placed
+      : placed.map(({ file, path }) => ({ file, path: `+${sidecar}/${path}` }));
+  });
+}
+
+function arrangeComponent<File extends JobFile>(
+  files: readonly File[],
   { merge, startedEmpty }: Arrangement,
-  isOneNode = new Set(files.map(({ node }) => node)).size === 1,
+  isOneNode: boolean,
 ): readonly PlacedFile<File>[] {
   const paths = files.map(({ path }) => path);
   const own = paths.filter((path) => path.startsWith(CODE)).map((path) => path.slice(CODE.length));

@@ -41,6 +41,12 @@ it("a merge keeps the newest version, and a reboot leaves a note", async () => {
   ]);
 });
 
+it.each([false, true])("each sidecar has a folder of its own (merge: %s)", async (merge) => {
+  const nodes = [written("n1", holder("main")), { ...written("n2", holder("other")), sidecar: "evaluate" }];
+  const source = await openResults(nodes, { attempt: "7.1", merge });
+  expect(await read(source)).toEqual(["+evaluate/model: other", "model: main"]);
+});
+
 it("a damaged file comes from the next holder", async () => {
   const node = written("n1", holder("good", 0, "evil"), holder("good"));
   expect(await read(await openResults([node], { attempt: "7.1", merge: false }))).toEqual(["model: good"]);

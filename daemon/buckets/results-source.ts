@@ -1,3 +1,4 @@
+import { defined } from "../../model/defined.ts";
 import { WHOLE_LOG_BYTES_MAX } from "../../model/job/log-gap.ts";
 import { isLogFile } from "../../model/job/log-name.ts";
 import { hasDigest } from "../../transfer/digest.ts";
@@ -17,6 +18,8 @@ type Stream = Pick<TransferStream, "request">;
 /** The results that one node of a gang has written. */
 export interface NodeResults {
   readonly node: string;
+  /** The name of its component, unless that is the main one. */
+  readonly sidecar?: string;
   /** As users see them. A holder that has fewer has only some of the folders. */
   readonly fileCount: number;
   readonly mayBeTruncated: boolean;
@@ -24,7 +27,7 @@ export interface NodeResults {
   readonly streams: readonly Stream[];
 }
 
-interface ResultFile extends FoundFile, Pick<NodeResults, "node" | "streams"> {
+interface ResultFile extends FoundFile, Pick<NodeResults, "node" | "sidecar" | "streams"> {
   readonly blocks: readonly string[];
 }
 
@@ -41,7 +44,7 @@ export async function openResults(
   const listings = await Promise.allSettled(nodes.filter(({ fileCount }) => fileCount > 0).map(listFiles));
   const files = listings.flatMap((one) => (one.status === "fulfilled" ? one.value : []));
   const faults = listings.flatMap((one) => (one.status === "rejected" ? [one.reason as Error] : []));
-  const { placed } = resolveConflicts(arrangeResults(files, how, nodes.length === 1));
+  const { placed } = resolveConflicts(arrangeResults(files, how, nodes));
   const entries = new Map<string, SourceEntry>();
   for (const { file, path } of placed) {
     const entry = toEntry(file, path);
@@ -53,7 +56,7 @@ export async function openResults(
   return { entries: [...entries.values()].toSorted(byPath), faults };
 }
 
-function listFiles({ node, streams, fileCount }: NodeResults): Promise<readonly ResultFile[]> {
+function listFiles({ node, sidecar, streams, fileCount }: NodeResults): Promise<readonly ResultFile[]> {
   return askInTurn(node, streams, async (stream) => {
     const pages = await readPages(stream, "list");
     const files = pages.flatMap((page) => JSON.parse(page.toString()) as FoundFile[]).filter(isShown);
@@ -62,7 +65,11 @@ function listFiles({ node, streams, fileCount }: NodeResults): Promise<readonly 
     return files.map((file): ResultFile => {
       const entry = manifest.find(file.path, file);
       // Without digests, nothing shows that another holder has the same version.
-      return Object.assign(file, { node, blocks: entry?.blocks ?? [], streams: entry ? streams : [stream] });
+      return Object.assign(file, defined({ sidecar }), {
+        node,
+        blocks: entry?.blocks ?? [],
+        streams: entry ? streams : [stream],
+      });
     });
   });
 }

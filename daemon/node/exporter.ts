@@ -110,8 +110,26 @@ export class Exporter {
     { attempt, merge }: Extract<ExportTask, { kind: "results" }>,
     signal: AbortSignal,
   ): Promise<GrantedFiles> {
+    const main = await this.#grantComponent(job, attempt, signal);
+    const others = main.sidecars.map(async ({ id, name }) => {
+      const { nodes, faults } = await this.#grantComponent(id, attempt, signal);
+      return { nodes: nodes.map((node) => ({ ...node, sidecar: name })), faults };
+    });
+    const all = [main, ...(await Promise.all(others))];
+    return {
+      kind: "results",
+      attempt: `${job}.${attempt}`,
+      merge,
+      startedEmpty: main.startedEmpty,
+      nodes: all.flatMap(({ nodes }) => nodes),
+      faults: all.flatMap(({ faults }) => faults),
+    };
+  }
+
+  /** A plain job is its only component. */
+  async #grantComponent(job: number, attempt: number, signal: AbortSignal) {
     const { mesh, transfers } = this.#stores;
-    const { nodes: surveyed, startedEmpty } = await this.#surveyResults(job, attempt, signal);
+    const { nodes: surveyed, ...facts } = await this.#surveyResults(job, attempt, signal);
     const { parts = [] } = (await locateFiles(mesh, job))?.copied ?? {};
     const faults: Fault[] = [];
     const granted = surveyed.map(async ({ node, fault, fileCount, mayBeTruncated }) => {
@@ -125,14 +143,7 @@ export class Exporter {
       const { sources } = await findSources(fileCount > 0 ? [...holders] : [], undefined, ask, true);
       return { node, fileCount, mayBeTruncated, sources };
     });
-    return {
-      kind: "results",
-      attempt: `${job}.${attempt}`,
-      merge,
-      startedEmpty,
-      nodes: await Promise.all(granted),
-      faults,
-    };
+    return { ...facts, nodes: await Promise.all(granted), faults };
   }
 
   /** Sums up the listing that a user gets, for each node that has files, or may have. */
@@ -146,9 +157,11 @@ export class Exporter {
       { node: string; fileCount: number; fault: string; mayBeTruncated: boolean }
     >();
     let startedEmpty = false;
+    let sidecars: JobFiles__Output["sidecars"] = [];
     for await (const message of call as AsyncIterable<JobFiles__Output>) {
       const { node, files, fault, mayBeTruncated } = message;
       startedEmpty ||= message.startedEmpty;
+      sidecars = message.sidecars;
       if (files.length === 0 && fault === "" && !mayBeTruncated) continue;
       const sum = nodes.get(node) ?? { node, fileCount: 0, fault, mayBeTruncated };
       sum.fileCount += files.length;
@@ -156,7 +169,11 @@ export class Exporter {
       sum.mayBeTruncated ||= mayBeTruncated;
       nodes.set(node, sum);
     }
-    return { nodes: [...nodes.values()].toSorted((a, b) => (a.node < b.node ? -1 : 1)), startedEmpty };
+    return {
+      nodes: [...nodes.values()].toSorted((a, b) => (a.node < b.node ? -1 : 1)),
+      startedEmpty,
+      sidecars,
+    };
   }
 }
 

@@ -716,6 +716,9 @@ interface JobComponent__Output {
   'pool': (string);
   'nodeCount': (number);
   'gpus'?: (number);
+  /**
+   * As in Job, or `ended` if its tasks have succeeded and the job still runs.
+   */
   'state': (string);
   /**
    * The nodes of its newest attempt; empty while it is queued.
@@ -3058,6 +3061,11 @@ interface JobFileList {
   readonly edited?: readonly Pick<JobFile, "node" | "path">[];
   /** The job neither ran in place, nor had code or inputs. */
   readonly startedEmpty?: true;
+  /** Only of a main component: the job's other components, whose files are listed and read by their own numbers. */
+  readonly sidecars?: readonly {
+    readonly id: number;
+    readonly name: string;
+  }[];
   /** The working directory of a job that ran in place. Its files are not listed. */
   readonly inPlace?: {
     readonly path: string;

@@ -112,6 +112,7 @@ import type { JobFilter as _gpumesh_v1_JobFilter, JobFilter__Output as _gpumesh_
 import type { JobPause as _gpumesh_v1_JobPause, JobPause__Output as _gpumesh_v1_JobPause__Output } from './gpumesh/v1/JobPause.ts';
 import type { JobSchema as _gpumesh_v1_JobSchema, JobSchema__Output as _gpumesh_v1_JobSchema__Output } from './gpumesh/v1/JobSchema.ts';
 import type { JobServer as _gpumesh_v1_JobServer, JobServer__Output as _gpumesh_v1_JobServer__Output } from './gpumesh/v1/JobServer.ts';
+import type { JobSidecar as _gpumesh_v1_JobSidecar, JobSidecar__Output as _gpumesh_v1_JobSidecar__Output } from './gpumesh/v1/JobSidecar.ts';
 import type { JobVariable as _gpumesh_v1_JobVariable, JobVariable__Output as _gpumesh_v1_JobVariable__Output } from './gpumesh/v1/JobVariable.ts';
 import type { JoinClient as _gpumesh_v1_JoinClient, JoinDefinition as _gpumesh_v1_JoinDefinition } from './gpumesh/v1/Join.ts';
 import type { JoinReply as _gpumesh_v1_JoinReply, JoinReply__Output as _gpumesh_v1_JoinReply__Output } from './gpumesh/v1/JoinReply.ts';
@@ -401,6 +402,7 @@ export interface ProtoGrpcType {
       JobPause: MessageTypeDefinition<_gpumesh_v1_JobPause, _gpumesh_v1_JobPause__Output>
       JobSchema: MessageTypeDefinition<_gpumesh_v1_JobSchema, _gpumesh_v1_JobSchema__Output>
       JobServer: MessageTypeDefinition<_gpumesh_v1_JobServer, _gpumesh_v1_JobServer__Output>
+      JobSidecar: MessageTypeDefinition<_gpumesh_v1_JobSidecar, _gpumesh_v1_JobSidecar__Output>
       JobVariable: MessageTypeDefinition<_gpumesh_v1_JobVariable, _gpumesh_v1_JobVariable__Output>
       Join: SubtypeConstructor<typeof grpc.Client, _gpumesh_v1_JoinClient> & { service: _gpumesh_v1_JoinDefinition }
       JoinReply: MessageTypeDefinition<_gpumesh_v1_JoinReply, _gpumesh_v1_JoinReply__Output>

@@ -33,6 +33,8 @@ export interface JobFileList {
   readonly edited?: readonly Pick<JobFile, "node" | "path">[];
   /** The job neither ran in place, nor had code or inputs. */
   readonly startedEmpty?: true;
+  /** Only of a main component: the job's other components, whose files are listed and read by their own numbers. */
+  readonly sidecars?: readonly { readonly id: number; readonly name: string }[];
   /** The working directory of a job that ran in place. Its files are not listed. */
   readonly inPlace?: { readonly path: string; readonly nodes: readonly string[] };
 }
@@ -157,13 +159,14 @@ function toList(messages: readonly JobFiles__Output[]): JobFileList {
   const inPlace = messages.filter((message) => message.inPlace !== "");
   const edited = messages.flatMap(({ node, edited: paths }) => paths.map((path) => ({ node, path })));
   const rebooted = messages.filter(({ mayBeTruncated }) => mayBeTruncated).map(({ node }) => node);
-  const attempt = messages[0]?.attempt;
+  const { attempt, sidecars = [] } = messages[0] ?? {};
   return {
     ...(attempt !== undefined && { attempt }),
     files: messages.flatMap(({ node, files, checkpoint }) =>
       files.map((file) => ({ node, ...file, ...(checkpoint !== "" && { checkpoint }) })),
     ),
     faults: messages.flatMap(({ node, fault }) => (fault === "" ? [] : [{ node, reason: fault }])),
+    ...(sidecars.length > 0 && { sidecars }),
     ...(edited.length > 0 && { edited }),
     ...(rebooted.length > 0 && { rebooted }),
     ...(messages.some(({ startedEmpty }) => startedEmpty) && { startedEmpty: true }),

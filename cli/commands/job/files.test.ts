@@ -225,3 +225,25 @@ it("fetches the other files, and names each one that cannot be written", async (
   expect(text("folder")).toBe("1");
   expect(reads.filter((read) => read.includes("code/folder"))).toHaveLength(1);
 });
+
+it("the files of a job are those of all its components, which have a folder each", async () => {
+  await bench.serve({
+    ListJobFiles: (call) => {
+      const isMain = call.request.jobId === 7;
+      const paths = ["code/out/log", isMain ? "code/out/model" : "code/out/score"];
+      const files = paths.map((path) => ({ path, size: 1, changedAtMs: 1_000 }));
+      call.write({ node: "n1", files, sidecars: isMain ? [{ id: 8, name: "evaluate" }] : [] });
+      call.end();
+    },
+    ReadJobFile: (call) => {
+      call.write({ data: Buffer.from(String(call.request.jobId)) });
+      call.end();
+    },
+  });
+  expect((await get("out")).exitCode).toBe(0);
+  const fetched = ["out/log", "out/model", "+evaluate/out/log", "+evaluate/out/score"];
+  expect(fetched.map((path) => text(path))).toEqual(["7", "7", "8", "8"]);
+  expect((await bench.run(["job", "files", "7"])).stdout).toMatch(/\+evaluate +n1 .* code\/out\/score/);
+  expect((await bench.run(["job", "files", "cat", "7", "log"])).stdout).toBe("7");
+  expect((await bench.run(["job", "files", "cat", "7", "score"])).stdout).toBe("8");
+});

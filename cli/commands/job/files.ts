@@ -14,6 +14,7 @@ import { table } from "../../output/table.ts";
 import { span } from "../../output/times.ts";
 import { wholeNumber } from "../whole-number.ts";
 import type { MapFiles } from "../map/map-files.ts";
+import { withSidecars, type ComponentFile } from "./component-files.ts";
 import { describeOtherAttempts, findElsewhere } from "./other-attempts.ts";
 import { describe, placeFiles } from "./place-files.ts";
 import { selectFiles } from "./select-files.ts";
@@ -47,7 +48,7 @@ type Listing = {
 } & (
   | MapFiles
   | TaskFiles
-  | { readonly kind: "job"; readonly list: readonly JobFile[]; readonly isWhole: boolean }
+  | { readonly kind: "job"; readonly list: readonly ComponentFile[]; readonly isWhole: boolean }
 );
 
 type Choose = <File extends JobFile>(files: readonly File[]) => readonly File[];
@@ -64,9 +65,18 @@ export function addFilesCommand(group: Command, bind: Bind): void {
     withMesh(cli, options, async (mesh) => {
       const { kind, id, list, isWhole } = await listed(cli, mesh, word, options, []);
       const now = Date.now();
-      const headings = [...(kind === "tasks" ? ["job"] : []), "node", "size", "changed", "file"];
+      const hasSidecars = list.some((file) => "sidecar" in file);
+      const headings = [
+        ...(kind === "tasks" ? ["job"] : []),
+        ...(hasSidecars ? ["component"] : []),
+        "node",
+        "size",
+        "changed",
+        "file",
+      ];
       const rows = list.map(({ node, path, size, changedAtMs, link, ...rest }) => [
         ...("job" in rest ? [rest.job] : []),
+        ...(hasSidecars ? ["sidecar" in rest ? `+${rest.sidecar}` : "main"] : []),
         node || "-",
         formatBytes(size),
         `${span(Math.max(0, now - changedAtMs))} ago`,
@@ -228,17 +238,19 @@ function oneFile({ kind, id, list }: Listing, path: string): { readonly id: numb
       `${id} has several jobs: name one, such as ${list[0]?.job ?? `${id}_0`}, or type: gpumesh job files get ${id} ${shellWord(path)}`,
       EXIT.usage,
     );
-  const byNode = [...Map.groupBy(list, ({ node }) => node).values()];
-  const selected = byNode.flatMap((files) => selectFiles(files, path));
+  const byWriter = [...Map.groupBy(list, ({ node, sidecar }) => `${node} ${sidecar}`).values()];
+  const matches = byWriter.flatMap((files) => selectFiles(files, path));
+  const ofMain = matches.filter(({ sidecar }) => sidecar === undefined);
+  const selected = ofMain.length > 0 ? ofMain : matches;
   const [file, other] = requireBytes(selected, path, id).filter(({ link }) => link === "");
   if (file === undefined || other !== undefined) {
     const places = [file, other].flatMap((one) => (one ? describe(one) : [])).join(" and ");
     throw new CliError(
-      `${path} matches several files, such as ${places}: add --node, or give a longer path`,
+      `${path} matches several files, such as ${places}: ${file?.sidecar === other?.sidecar ? "add --node, or give a longer path" : `name a component, such as ${id}+${file?.sidecar}`}`,
       EXIT.usage,
     );
   }
-  return { id, file };
+  return { id: file.jobId ?? id, file };
 }
 
 function withChoice(command: Command): Command {
@@ -281,6 +293,7 @@ async function listed(
   const id = await jobOrComponentNamed(mesh, word);
   const found = await mesh
     .jobFiles(id, { attempt: attemptOf(options), checkpoint })
+    .then((main) => (word?.includes("+") ? main : withSidecars(mesh, main)))
     .catch(async (error: unknown) => {
       // The mesh refuses to list an array or a sweep, so other jobs need no further call.
       const isPlain = (node ?? options.attempt) === undefined;
@@ -309,9 +322,8 @@ async function listed(
       `job ${word} ran in place: the files of its working directory are in ${inPlace.path} on ${inPlace.nodes.join(", ")}`,
     );
   const isOnNode = (one: { readonly node: string }): boolean => node === undefined || one.node === node;
-  const list = files
-    .filter(isOnNode)
-    .toSorted((a, b) => (`${a.node}/${a.path}` < `${b.node}/${b.path}` ? -1 : 1));
+  const toKey = (file: ComponentFile): string => `${file.sidecar ?? ""} ${file.node}/${file.path}`;
+  const list = files.filter(isOnNode).toSorted((a, b) => (toKey(a) < toKey(b) ? -1 : 1));
   const has = (all: readonly JobFile[], path: string): boolean =>
     hasBytes(selectFiles(all.filter(isOnNode), path));
   const missing = paths.find((path) => !has(list, path));

@@ -1,11 +1,13 @@
 import { join, resolve, sep } from "node:path";
 import { arrangeResults, type Arrangement } from "../../../transfer/arrange-results.ts";
+import { defined } from "../../../model/defined.ts";
 import type { JobFile } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
+import type { ComponentFile } from "./component-files.ts";
 
 export interface PlacedFile {
   readonly file: JobFile;
-  /** The task that wrote it, if the job is an array or a sweep. */
+  /** The task, trial or sidecar that wrote it. */
   readonly jobId?: number;
   /** Absolute path on this machine. */
   readonly path: string;
@@ -13,11 +15,15 @@ export interface PlacedFile {
 
 /** As `arrangeResults`, below the folder. */
 export function placeFiles(
-  files: readonly JobFile[],
+  files: readonly ComponentFile[],
   folder: string,
   how: Arrangement,
 ): readonly PlacedFile[] {
-  return arrangeResults(files, how).map(({ file, path }) => ({ file, path: pathBelow(folder, path) }));
+  return arrangeResults(files, how).map(({ file, path }) => ({
+    file,
+    path: pathBelow(folder, path),
+    ...defined({ jobId: file.jobId }),
+  }));
 }
 
 /** The absolute path for a name that a node chose. */
@@ -28,6 +34,7 @@ export function pathBelow(folder: string, name: string): string {
   return path;
 }
 
-export function describe({ node, path }: Pick<JobFile, "node" | "path">): string {
-  return node === "" ? path : `${path} on ${node}`;
+export function describe({ node, path, sidecar }: Pick<ComponentFile, "node" | "path" | "sidecar">): string {
+  const file = sidecar === undefined ? path : `${path} of ${sidecar}`;
+  return node === "" ? file : `${file} on ${node}`;
 }

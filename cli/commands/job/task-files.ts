@@ -2,14 +2,15 @@ import { join } from "node:path";
 import { hasErrorCode } from "../../../runtime/errors.ts";
 import { note, requireOwnProcess, type Cli } from "../../cli.ts";
 import { ApiError } from "../../client/api-error.ts";
-import type { Job, JobFile, Mesh } from "../../client/client.ts";
+import type { Job, Mesh } from "../../client/client.ts";
+import { withSidecars, type ComponentFile } from "./component-files.ts";
 import { jobName } from "./describe-job.ts";
 import { placeFiles, type PlacedFile } from "./place-files.ts";
 import { someAtOnce } from "./save-files.ts";
 
 const NAMED_MAX = 5;
 
-export interface TaskFile extends JobFile {
+export interface TaskFile extends ComponentFile {
   readonly jobId: number;
   /** As users type it: `12_7`, or a trial's job number. */
   readonly job: string;
@@ -22,7 +23,7 @@ export interface TaskFiles {
   /** The tasks that have started, named as in `TaskFile`. */
   readonly started: readonly string[];
   /** The tasks that started without code. */
-  readonly emptyStarts: ReadonlySet<number>;
+  readonly emptyStarts: ReadonlySet<string>;
   /** The files of all tasks that have started were listed. */
   readonly isWhole: boolean;
 }
@@ -53,10 +54,12 @@ export async function listTaskFiles(
   return {
     kind: "tasks",
     list: listings.flatMap(({ task, listing }) =>
-      listing.files.map((file) => ({ ...file, jobId: task.id, job: jobName(task) })),
+      listing.files.map((file) => ({ ...file, jobId: file.jobId ?? task.id, job: jobName(task) })),
     ),
     started: started.map(jobName),
-    emptyStarts: new Set(listings.flatMap(({ task, listing }) => (listing.startedEmpty ? task.id : []))),
+    emptyStarts: new Set(
+      listings.flatMap(({ task, listing }) => (listing.startedEmpty ? jobName(task) : [])),
+    ),
     isWhole,
   };
 }
@@ -74,7 +77,7 @@ async function findTasks(mesh: Mesh, id: number): Promise<readonly Job[] | null>
 
 interface TaskListing {
   readonly task: Job;
-  readonly listing: Awaited<ReturnType<Mesh["jobFiles"]>>;
+  readonly listing: Awaited<ReturnType<typeof withSidecars>>;
 }
 
 /** Lists some tasks at a time, and notes what is missing. The listings keep the order of the tasks. */
@@ -87,12 +90,15 @@ export async function listEach(
   const listings: TaskListing[][] = [];
   let isWhole = true;
   await someAtOnce(tasks.entries(), async ([nth, task]) => {
-    const listing = await mesh.jobFiles(task.id, { checkpoint }).catch((error: unknown) => {
-      if (!(error instanceof ApiError) || error.code === "UNAVAILABLE") throw error;
-      note(cli, `cannot list the files of ${jobName(task)}: ${error.message}`);
-      isWhole = false;
-      return null;
-    });
+    const listing = await mesh
+      .jobFiles(task.id, { checkpoint })
+      .then((main) => withSidecars(mesh, main))
+      .catch((error: unknown) => {
+        if (!(error instanceof ApiError) || error.code === "UNAVAILABLE") throw error;
+        note(cli, `cannot list the files of ${jobName(task)}: ${error.message}`);
+        isWhole = false;
+        return null;
+      });
     if (listing === null) return;
     const { faults, rebooted = [] } = listing;
     for (const name of rebooted)
@@ -112,10 +118,9 @@ export async function listEach(
 export function placeTaskFiles(
   files: readonly TaskFile[],
   folder: string,
-  how: { readonly merge: boolean; readonly emptyStarts: ReadonlySet<number> },
+  how: { readonly merge: boolean; readonly emptyStarts: ReadonlySet<string> },
 ): readonly PlacedFile[] {
-  return [...Map.groupBy(files, ({ jobId }) => jobId)].flatMap(([jobId, own]) => {
-    const arrangement = { merge: how.merge, startedEmpty: how.emptyStarts.has(jobId) };
-    return placeFiles(own, join(folder, own[0]?.job ?? ""), arrangement).map((one) => ({ ...one, jobId }));
-  });
+  return [...Map.groupBy(files, ({ job }) => job)].flatMap(([job, own]) =>
+    placeFiles(own, join(folder, job), { merge: how.merge, startedEmpty: how.emptyStarts.has(job) }),
+  );
 }

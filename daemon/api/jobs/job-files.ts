@@ -36,8 +36,9 @@ export async function listJobFiles(
   const request = { jobId: call.request.jobId, attempt: number, writtenOnly };
   const spec = parseJobSpec(job.specJson ?? "");
   const startedEmpty = spec.kind === "value" && startsEmpty(spec.value);
+  const sidecars = (job.components ?? []).slice(1).map(({ id = 0, name = "" }) => ({ id, name }));
   const list = async (node: string): Promise<void> => {
-    const origin = { node, attempt: number, startedEmpty };
+    const origin = { node, attempt: number, startedEmpty, sidecars };
     try {
       let [hasMessages, loss] = [false, ""];
       const pages = relayOwnOrCopy<JobFiles>(neighbours, job, { attempt: number, node }, signal, {

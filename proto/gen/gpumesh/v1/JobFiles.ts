@@ -1,6 +1,7 @@
 // Original file: proto/gpumesh/v1/results.proto
 
 import type { JobFile as _gpumesh_v1_JobFile, JobFile__Output as _gpumesh_v1_JobFile__Output } from '../../gpumesh/v1/JobFile.ts';
+import type { JobSidecar as _gpumesh_v1_JobSidecar, JobSidecar__Output as _gpumesh_v1_JobSidecar__Output } from '../../gpumesh/v1/JobSidecar.ts';
 
 /**
  * Some files of one node. A node without files sends one message without files.
@@ -36,6 +37,10 @@ export interface JobFiles {
    * The job started in an empty folder, so a download puts its `code/logs` and the like beside the folders of those names.
    */
   'startedEmpty'?: (boolean);
+  /**
+   * Only of a main component: the job's other components, whose files are listed and read by their own numbers.
+   */
+  'sidecars'?: (_gpumesh_v1_JobSidecar)[];
   '_attempt'?: "attempt";
 }
 
@@ -73,5 +78,9 @@ export interface JobFiles__Output {
    * The job started in an empty folder, so a download puts its `code/logs` and the like beside the folders of those names.
    */
   'startedEmpty': (boolean);
+  /**
+   * Only of a main component: the job's other components, whose files are listed and read by their own numbers.
+   */
+  'sidecars': (_gpumesh_v1_JobSidecar__Output)[];
   '_attempt'?: "attempt";
 }
