@@ -64,6 +64,7 @@ type Order = Pick<Machine, "pool" | "spot" | "choice">;
  */
 export function demandOf(view: PlanView, now: number): Demand {
   const draft = new Draft(view);
+  for (const job of view.jobsRetryingSpace()) draft.closeTightNodes(job);
   for (const machine of view.cloud.machines.values()) {
     const plan = findPlan(view.cloud.plans, machine);
     if (plan !== undefined && isOnItsWay(machine, view))
