@@ -18,7 +18,7 @@ export function isFolderOfFirstNode(spec: JobSpec, attempt: Pick<Attempt, "parts
 
 /** Whether several parts use one folder `code`: that of the first node of the job, or of its main component. */
 export function sharesCode(spec: JobSpec, attempt: Pick<Attempt, "parts">): boolean {
-  return (attempt.parts.length > 1 || spec.component !== undefined) && spec.sharedWorkingDirectory === true;
+  return spec.sharedWorkingDirectory === true && (attempt.parts.length > 1 || spec.component !== undefined);
 }
 
 type JobPart = Pick<LaunchInput, "spec" | "attempt" | "partIndex">;
