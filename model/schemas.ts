@@ -324,8 +324,8 @@ const mainComponent = z.object({
   checkpoint: jobSpec.shape.checkpoint,
   /** It begins with a checkpoint that its node restores, or with whatever a directory on shared storage has. */
   resumes: z.enum(["restored", "ifFound"]).exactOptional(),
-  /** It runs the sidecar's setup in the sidecar's image, so the job's folder has the files that this setup writes. */
-  hasSameSetup: z.literal(true).exactOptional(),
+  /** Its folder gets the files of an earlier attempt of this same job, if only those beside the checkpoint directory. */
+  restoresOwnFiles: z.literal(true).exactOptional(),
 });
 
 export const attempt = z.object({

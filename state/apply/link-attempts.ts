@@ -1,5 +1,5 @@
 import { defined } from "../../model/defined.ts";
-import type { Attempt, JobRecord, JobSpec, Part } from "../../model/job/job.ts";
+import type { Attempt, JobRecord, Part } from "../../model/job/job.ts";
 import { findResumption } from "../../model/job/resumption.ts";
 import { serverAddress, serverPort } from "../../model/job/server.ts";
 import { chooseServerPort } from "../servers.ts";
@@ -37,7 +37,7 @@ export function linkAttempts(state: State, placed: readonly Placed[]): readonly 
     attempt: {
       ...attempt,
       addresses: [...(attempt.addresses ?? []), ...addresses],
-      ...(job === main.job ? describeSidecars(sidecars) : describeMain(main, codePart, job.spec)),
+      ...(job === main.job ? describeSidecars(sidecars) : describeMain(main, codePart)),
     },
   }));
 }
@@ -52,15 +52,13 @@ function describeSidecars(sidecars: readonly Placed[]): Pick<Attempt, "nearSidec
 function describeMain(
   { job: { spec }, attempt }: Placed,
   { node }: Part,
-  sidecar: JobSpec,
 ): Pick<Attempt, "main" | "omitsDirectory"> {
-  const hasSameSetup = spec.setup === sidecar.setup && spec.container?.image === sidecar.container?.image;
   const main = defined({
     node,
     firstJob: spec.resumes?.first,
     checkpoint: spec.checkpoint,
     resumes: findResumption(spec, attempt),
-    hasSameSetup: hasSameSetup || undefined,
+    restoresOwnFiles: (attempt.from?.attempt ?? 0) > 0 || undefined,
   });
   return defined({ main, omitsDirectory: attempt.omitsDirectory });
 }

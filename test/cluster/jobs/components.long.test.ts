@@ -1,4 +1,5 @@
 // Needs: root
+import { execSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
@@ -82,13 +83,26 @@ it("each component has the environment of its own setup, and a setup that would 
   const lossy = await submit({ components: { gen: { ...gen, setup: "echo 1 >built.so" }, train } });
   const { state, reason } = await mesh.client.wait(lossy);
   expect([state, reason]).toEqual(["failed", expect.stringMatching(/component gen: .*"built.so"/)]);
+});
 
-  const plain = {
-    gen: { ...SERVER, command: `cat built.so; ${serve()}` },
-    train: { gpus: 1, command: "true" },
-  };
-  const same = await submit({ setup: "echo $$ >built.so", components: plain });
-  await mesh.succeeded(same);
+it("one setup for all fails the job if it gives the components different files", async () => {
+  const components = { gen: { ...SERVER, env: { MODEL: "judge" } }, train: { gpus: 1, command: "true" } };
+  const id = await submit({ setup: "echo $MODEL >model", components });
+  expect((await mesh.client.wait(id)).reason).toMatch(/component gen: .*"model"/);
+});
+
+it("one setup for all may clone a repository, whose files the job changes before it resumes", async () => {
+  const origin = join(mesh.dir, "origin");
+  const commit = "git add . && git -c user.name=a -c user.email=a@example.com commit -m a";
+  execSync(`git init -q ${origin} && cd ${origin} && echo 1 >notes && ${commit}`);
+  const train = `[ $GPUMESH_ATTEMPT = 1 ] || exec cat lib/notes
+    echo 2 >lib/notes; touch out/model $GPUMESH_CHECKPOINT_MARK; sleep 600`;
+  const components = { gen: { ...SERVER, env: { OWN: "1" } }, train: { gpus: 1, command: train } };
+  const id = await submit({ setup: `git clone -q ${origin} lib`, checkpoint: "out", components });
+  await mesh.until(async () => (await mesh.client.job(id)).checkpoint?.declared === true, "a checkpoint");
+  await gpumesh("job", "requeue", id);
+  await mesh.succeeded(id);
+  expect(await mesh.log(id)).toBe("2\n");
 });
 
 it("all components read the project's data and the job's inputs, with or without one folder", async () => {

@@ -93,7 +93,8 @@ export function linkCode(plan: PartPlan, when: "before setup" | "after setup"): 
       } finally {
         activity = null;
       }
-      if (setsUpApart && attempt.main !== undefined && !attempt.main.hasSameSetup) {
+      // The attempt that has saved the checkpoint has passed this check, and may then have changed the files of the setup.
+      if (setsUpApart && attempt.main !== undefined && !attempt.main.restoresOwnFiles) {
         const checked = await checkSetupFiles(plan, signal);
         if (checked.kind === "refused") return checked;
       }
