@@ -1,6 +1,6 @@
 import type { Expander } from "../model/text/expand.ts";
 import type { CheckpointFolder, LaunchInput, LaunchRefused } from "./launch-input.ts";
-import { isWithin } from "./layout.ts";
+import { CHECKPOINT_MARK_NAME, CODE_FOLDER_NAME, isWithin } from "./layout.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import { borrowsCode } from "./shared-folder.ts";
 
@@ -22,6 +22,22 @@ export function checkpointFolder(
   const isReached =
     folder.kind === "replicated" && borrowsCode(input) && isWithin(folder.path, workingDirectory);
   return isReached ? folder : null;
+}
+
+/**
+ * A sidecar touches the mark file of its main component, whose node takes the checkpoints. It has no mark if it cannot reach that
+ * file, or the job's checkpoint directory.
+ */
+export function markOfSidecar(
+  input: LaunchInput,
+  folder: CheckpointFolder | null,
+): Readonly<Record<string, string>> {
+  const { attempt, paths } = input;
+  if (attempt.main === undefined || !borrowsCode(input)) return {};
+  if (attempt.main.checkpoint !== undefined && folder === null) return {};
+  // Without a mount of its own, only the link `code` leads there.
+  const mainDir = paths.sharedDir ?? `${paths.attemptDir}/${CODE_FOLDER_NAME}/..`;
+  return { GPUMESH_CHECKPOINT_MARK: `${mainDir}/${CHECKPOINT_MARK_NAME}` };
 }
 
 function locateFolder(

@@ -30,6 +30,16 @@ it("a sidecar has its job's number, its own name, and a port that its node prove
   expect(ports).toContain(30_100);
 });
 
+it("a sidecar has the mark of its main component, or none if no save of its own would be kept", () => {
+  const markOf = (spec: Partial<JobSpec>, path: string) =>
+    launchSidecar(spec, { checkpoint: { path, savedBy: "firstNode" } }).environment[
+      "GPUMESH_CHECKPOINT_MARK"
+    ];
+  expect(markOf(SHARED, "out")).toBe("/run/5-shared/checkpointed");
+  expect(markOf(SHARED, "$GPUMESH_JOB_TEMP/out")).toBeUndefined();
+  expect(markOf({}, "out")).toBeUndefined();
+});
+
 it.each<readonly [string, Partial<JobSpec>, string, string | undefined]>([
   ["in the shared folder", SHARED, "out", "/run/5-shared/code/out"],
   ["on shared storage", {}, "/mnt/nfs/out", "/mnt/nfs/out"],

@@ -8,7 +8,7 @@ import type { JobSpec } from "../model/job/job.ts";
 import { rankCount, ranksOfPart } from "../model/job/ranks.ts";
 import { declaresSaveOnNotice } from "../model/job/saves-on-notice.ts";
 import { addressVariable, hasPort, serverPort } from "../model/job/server.ts";
-import { checkpointFolder } from "./checkpoint-folder.ts";
+import { checkpointFolder, markOfSidecar } from "./checkpoint-folder.ts";
 import { hostAndPort, hostOf, partAt } from "./gang.ts";
 import { gpuEnvironment, sharingSettings } from "./gpu.ts";
 import type { CheckpointFolder, LaunchInput, LaunchRefused } from "./launch-input.ts";
@@ -141,6 +141,7 @@ function assemble(
     GPUMESH_WORKING_DIRECTORY: workingDirectory.text,
     AZ_BATCHAI_JOB_WORK_DIR: workingDirectory.text,
     ...(checkpoint && { GPUMESH_CHECKPOINT_DIR: checkpoint.path }),
+    ...markOfSidecar(input, checkpoint),
   };
 
   const withPlaces = expander({ ...settings, ...facts, ...places }, definitionsOf(input, layoutOf(input)));
@@ -224,7 +225,7 @@ function gangFacts(input: LaunchInput, layout: Layout): Readonly<Record<string, 
     GPUMESH_NUM_GPUS: gpus,
     GPUMESH_NUM_SLOTS: String(Math.ceil(part.slots)),
     GPUMESH_JOB_TEMP: layout.jobTemp,
-    GPUMESH_CHECKPOINT_MARK: layout.checkpointMark,
+    ...(attempt.main === undefined && { GPUMESH_CHECKPOINT_MARK: layout.checkpointMark }),
     GPUMESH_STOP_FILE: layout.stopFile,
     ...(declaresSaveOnNotice(spec) && { GPUMESH_SAVES_ON_NOTICE: "1" }),
     ...(spec.resumeBucket && { GPUMESH_FROM_BUCKET: "1" }),

@@ -72,6 +72,24 @@ it("a server on the trainer's node that writes all the time holds up no checkpoi
   await mesh.client.wait(id);
 });
 
+it.each([
+  ["on its node", { gpus: 1 }],
+  ["on another machine", { pool: "cpus", gpus: 0 }],
+])("the job resumes from the mark of a component beside the main one, %s", async (_, place) => {
+  const marked = join(mesh.dir, `marked-${place.gpus}`);
+  const command = `[ $GPUMESH_ATTEMPT = 1 ] || exec cat out/a out/b
+    echo 1 | tee out/a >out/b; touch $GPUMESH_CHECKPOINT_MARK
+    until [ -e ${marked} ]; do sleep 0.1; done; echo 2 >out/a; echo half; sleep 600`;
+  const evaluate = { gpus: 1, command: "[ $GPUMESH_ATTEMPT != 1 ] || sleep 600" };
+  const id = await submit({ checkpoint: "out", components: { evaluate, train: { ...place, command } } });
+  await mesh.until(async () => (await mesh.client.job(id)).checkpoint?.declared === true, "the mark");
+  writeFileSync(marked, "");
+  await untilLogged(`${id}+train`, "half");
+  await gpumesh("job", "requeue", id);
+  await mesh.succeeded(id);
+  expect(await gpumesh("job", "logs", `${id}+train`)).toBe("1\n1\n");
+});
+
 it("each component has the environment of its own setup, and a setup that would lose a file fails the job", async () => {
   const install = (name: string) => `echo ${name} >$GPUMESH_SETUP_DIR/name`;
   const gen = { ...SERVER, setup: install("gen"), command: `cp $GPUMESH_SETUP_DIR/name of-gen; ${serve()}` };
