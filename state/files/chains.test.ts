@@ -300,3 +300,16 @@ it.each([false, true])(
     for (const reader of readers) expect(run(reader)).toEqual(records);
   },
 );
+
+it("a job needs no node of a sidecar that left only logs", () => {
+  const whole = cluster.submit(testComponents({ train: {}, evaluate: {} }, HERE));
+  const [sidecar, reader] = [sidecarId(whole, 0), submit(after(whole))];
+  cluster.must({ ...cluster.plan(whole, "n1"), sidecars: [cluster.plan(sidecar, "n2")] });
+  for (const job of [whole, sidecar]) cluster.prepare(job);
+  cluster.start(whole);
+  cluster.exit(whole, "n1");
+  cluster.exit(sidecar, "n2");
+  cluster.stop(whole);
+  cluster.must(cluster.report(sidecar, "n2", { kind: "stopped", exits: [], noResults: true }));
+  expect(run(reader)).toEqual([whole]);
+});

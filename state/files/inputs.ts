@@ -1,4 +1,4 @@
-import { defined } from "../../model/defined.ts";
+import { defined, given } from "../../model/defined.ts";
 import type { JobId, NodeId } from "../../model/ids.ts";
 import { indexSet } from "../../model/index-set.ts";
 import { runsInPlace } from "../../model/job/in-place.ts";
@@ -17,6 +17,7 @@ import { hasResults } from "../components.ts";
 import type { StateView } from "../state-view.ts";
 import { findCut, listRepeated, listSources, type Source } from "./chains.ts";
 import { jobOrTasks, resultParts } from "./results.ts";
+import { hasLeftFiles } from "../../model/job/last-run.ts";
 
 /** A job, or the tasks of an array or the trials of a sweep. */
 interface Whole {
@@ -131,11 +132,15 @@ function toInput(
     const index = spec?.member && spec.member.array !== job && spec.items && { index: spec.member.index };
     const isNamed = reader.inputsFrom?.some((one) => one === id || one === spec?.member?.array);
     const source = isNamed ? undefined : inherited.get(id);
-    return resultParts(view, id).map((part) => ({
-      ...dropLostHolders(view, { reader, now }, part, source),
-      ...describeWriter(view.job(part.job)),
-      ...index,
-    }));
+    const hasFiles = (part: ResultPart): boolean =>
+      part.job === id || given(view.job(part.job), hasLeftFiles) === true;
+    return resultParts(view, id)
+      .filter(hasFiles)
+      .map((part) => ({
+        ...dropLostHolders(view, { reader, now }, part, source),
+        ...describeWriter(view.job(part.job)),
+        ...index,
+      }));
   });
   const { code, copied, copiedFrom, items } = view.job(ids[0] ?? job)?.spec ?? {};
   const isOlder = copied !== undefined && copied.by === reader.copied?.by && copied.at <= reader.copied.at;

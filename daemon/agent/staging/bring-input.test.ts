@@ -127,6 +127,19 @@ it("fails if the nodes of a gang wrote different files to one path, but takes al
   expect(await bring("n1", "n2")).toEqual({ kind: "refused", reason, isFinal: true });
 });
 
+it("takes no file of a sidecar's setup in place of the main component's", async () => {
+  sh("echo policy >n1/model.bin; echo judge >n2/model.bin; touch -d @1 n1/model.bin");
+  await Promise.all([serve("n1"), serve("n2")]);
+  const { job, parts } = toInput(1, [["n1", "n2"]]);
+  const sidecar = { job: jobId(2), sidecar: { main: job, name: "reward" } };
+  const writtenFrom = Date.now() + 60_000;
+  await bringAll({
+    job,
+    parts: parts.map((part, nth) => ({ ...part, writtenFrom, ...(nth > 0 && sidecar) })),
+  });
+  expect(sh("cat code/model.bin")).toBe("policy\n");
+});
+
 it("takes the components of a job as the nodes of a gang, so that none replaces another's file", async () => {
   sh("for node in n1 n2; do echo $node >$node/run.log; done; touch -d @1 n2/run.log");
   await Promise.all([serve("n1"), serve("n2")]);

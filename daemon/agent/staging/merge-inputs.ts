@@ -212,12 +212,15 @@ export class MergedInputs {
 }
 
 /**
- * The nodes of a gang had a folder each, so none has overwritten another. Versions from before the start do not count. Logs
- * all arrive, under their nodes' names.
+ * The nodes of a gang had a folder each, so none has overwritten another. Versions from before the start do not count, and a
+ * sidecar's comes from another setup, so it is the last choice. Logs all arrive, under their nodes' names.
  */
 async function chooseAmongNodes(path: string, versions: readonly Version[]): Promise<readonly Version[]> {
-  const newest = versions.reduce((best, one) => (one.changedAtMs > best.changedAtMs ? one : best));
   const written = versions.filter(({ changedAtMs, part }) => changedAtMs >= (part.writtenFrom ?? -Infinity));
+  const preferred = versions.filter((one) => one.part.sidecar === undefined || written.includes(one));
+  const newest = (preferred.length > 0 ? preferred : versions).reduce((best, one) =>
+    one.changedAtMs > best.changedAtMs ? one : best,
+  );
   for (const other of written) {
     if (other === newest || BYTECODE.test(path) || (await isEqual(newest, other))) continue;
     if (!mayBeSave(path) && !TABLE.test(path))
