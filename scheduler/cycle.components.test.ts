@@ -283,6 +283,22 @@ describe("autoscaling", () => {
     expect(mesh.kind(job)).toBe("running");
   });
 
+  test("a job preempts only once for machines that do not come", () => {
+    const mesh = new Mesh(1);
+    mesh.rent("cpus", 1, 0);
+    const low = mesh.launch({ ...gpus(8), priority: "low" });
+    mesh.launch(testComponents({ reward: server(0, { pool: CPUS }), train: gpus(8) }));
+    mesh.stop(low);
+    const problem = { kind: "capacity", message: "none left" } as const;
+    for (const { name: machine } of mesh.schedule().state.cloud.machines.values()) {
+      mesh.must({ kind: "giveUpMachine", at: mesh.now, machine, reason: "refused", problem });
+      mesh.must({ kind: "forgetMachine", at: mesh.now, machine });
+    }
+    mesh.advance(low);
+    mesh.skip(2 * 3_600_000);
+    expect(mesh.schedule().kind(low)).toBe("running");
+  });
+
   test("no GPUs stay idle for components whose pool cannot rent enough now", () => {
     const mesh = rented(2);
     const long = mesh.launch({ ...gpus(8), pool: GPUS });
