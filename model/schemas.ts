@@ -326,6 +326,8 @@ const mainComponent = z.object({
   resumes: z.enum(["restored", "ifFound"]).exactOptional(),
   /** Its folder gets the files of an earlier attempt of this same job, if only those beside the checkpoint directory. */
   restoresOwnFiles: z.literal(true).exactOptional(),
+  /** Nothing that the two setups can see differs, as between the nodes of a gang. */
+  hasSameSetup: z.literal(true).exactOptional(),
 });
 
 export const attempt = z.object({

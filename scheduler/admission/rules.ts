@@ -157,7 +157,7 @@ function oneSaverFaults({
     ...refuse(
       "savesOnNotice",
       savesOnNotice,
-      "touch $GPUMESH_CHECKPOINT_MARK after each save, also after that at SIGTERM",
+      "list the component that saves first; let it touch $GPUMESH_CHECKPOINT_MARK after each save, also after that at SIGTERM",
     ),
     ...refuse("onPreempt", onPreempt, "let the training save at SIGTERM"),
   ];

@@ -4,6 +4,8 @@ import { findResumption } from "../../model/job/resumption.ts";
 import { serverAddress, serverPort } from "../../model/job/server.ts";
 import { chooseServerPort } from "../servers.ts";
 import type { State } from "../state.ts";
+import { canonicalJson } from "../digest.ts";
+import { setupSeesComponent } from "../../model/job/components.ts";
 
 /** A job, or one of its components, with the attempt that it is about to get. */
 export interface Placed {
@@ -37,7 +39,7 @@ export function linkAttempts(state: State, placed: readonly Placed[]): readonly 
     attempt: {
       ...attempt,
       addresses: [...(attempt.addresses ?? []), ...addresses],
-      ...(job === main.job ? describeSidecars(sidecars) : describeMain(main, codePart)),
+      ...(job === main.job ? describeSidecars(sidecars) : describeMain(main, codePart, { job, attempt })),
     },
   }));
 }
@@ -50,17 +52,36 @@ function describeSidecars(sidecars: readonly Placed[]): Pick<Attempt, "nearSidec
 }
 
 function describeMain(
-  { job: { spec }, attempt }: Placed,
+  placed: Placed,
   { node }: Part,
+  sidecar: Placed,
 ): Pick<Attempt, "main" | "omitsDirectory"> {
+  const {
+    job: { spec },
+    attempt,
+  } = placed;
   const main = defined({
     node,
     firstJob: spec.resumes?.first,
     checkpoint: spec.checkpoint,
     resumes: findResumption(spec, attempt),
+    hasSameSetup: describeSetup(placed) === describeSetup(sidecar) || undefined,
     restoresOwnFiles: (attempt.from?.attempt ?? 0) > 0 || undefined,
   });
   return defined({ main, omitsDirectory: attempt.omitsDirectory });
+}
+
+/** All by which the setups of two components may differ. */
+function describeSetup({ job: { spec }, attempt }: Placed): string {
+  const { setup, container, environment, secrets, component } = spec;
+  return canonicalJson([
+    setup,
+    container?.image,
+    environment,
+    secrets,
+    attempt.pool?.env,
+    setupSeesComponent(spec) && component?.name,
+  ]);
 }
 
 /** @param codePart has the job's shared folder */

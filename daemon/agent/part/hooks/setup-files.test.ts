@@ -18,15 +18,20 @@ const BEFORE = `mkdir -p own/code main/code && echo 1 >own/code/a.py && touch ow
   mkdir bin && echo main >bin/tool && ${TOOLS.replaceAll("RUN", "main")}) && cd own/code &&
   until [ -n "$(touch ../now && find ../now -cnewer ../code.unpacked)" ]; do :; done`;
 
-function checkAfter(setup: string) {
+function checkAfter(setup: string, hasSameSetup = false) {
   const folder = temporaryFolder();
   execFileSync("/bin/sh", ["-c", `${BEFORE} && ${setup}`], { cwd: folder });
   const plan = { handle: { dir: join(folder, "own") }, firstDir: join(folder, "main"), setup: {} };
-  return checkSetupFiles(plan as PartPlan, new AbortController().signal);
+  return checkSetupFiles(plan as PartPlan, hasSameSetup, new AbortController().signal);
 }
 
 it("a lock file that only a sidecar's uv has written calls for uv lock", async () => {
   expect(await checkAfter("touch uv.lock")).toHaveProperty("reason", expect.stringContaining("Run uv lock"));
+});
+
+it("the files of an equal setup need only exist, because a compiler writes other bytes each time", async () => {
+  expect(await checkAfter("echo other >model", true)).toEqual({ kind: "prepared" });
+  expect(await checkAfter("touch more", true)).toHaveProperty("kind", "refused");
 });
 
 it.each([
