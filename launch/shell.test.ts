@@ -12,10 +12,13 @@ it.each([
 });
 
 it.each(["$RANDOM", "$RANDOM & wait", "| cat"])("a trap for EXIT waits for the save of: train %s", (rest) => {
-  const program = `sh -c 'trap "sleep 0.2; echo saved; exit" TERM; kill $PPID $$; wait'`;
+  // No pipe holds that many spaces, so the signal comes only once the shell has started cat.
+  const program = `sh -c 'trap "sleep 0.2; echo saved; exit" TERM; printf %70000s; kill $PPID $$; wait'`;
   const line = checkedLine(
     { failFast: true, detectBash: true },
     `trap 'echo cleaned' EXIT; ${program} ${rest}`,
   );
-  expect(spawnSync("/bin/sh", ["-c", line], { encoding: "utf8" }).stdout).toBe("saved\ncleaned\n");
+  expect(spawnSync("/bin/sh", ["-c", line], { encoding: "utf8" }).stdout.trimStart()).toBe(
+    "saved\ncleaned\n",
+  );
 });
