@@ -283,20 +283,26 @@ describe("autoscaling", () => {
     expect(mesh.kind(job)).toBe("running");
   });
 
-  test("a job preempts only once for machines that do not come", () => {
+  test("a job preempts ever more rarely for machines that do not come", () => {
     const mesh = new Mesh(1);
     mesh.rent("cpus", 1, 0);
     const low = mesh.launch({ ...gpus(8), priority: "low" });
     mesh.launch(testComponents({ reward: server(0, { pool: CPUS }), train: gpus(8) }));
-    mesh.stop(low);
     const problem = { kind: "capacity", message: "none left" } as const;
-    for (const { name: machine } of mesh.schedule().state.cloud.machines.values()) {
-      mesh.must({ kind: "giveUpMachine", at: mesh.now, machine, reason: "refused", problem });
-      mesh.must({ kind: "forgetMachine", at: mesh.now, machine });
+    const stops = [];
+    for (let hour = 0; hour < 12; hour++) {
+      if (mesh.schedule().kind(low) === "terminating") {
+        stops.push(hour);
+        mesh.stop(low);
+      }
+      for (const { name: machine } of mesh.schedule().state.cloud.machines.values()) {
+        mesh.must({ kind: "giveUpMachine", at: mesh.now, machine, reason: "refused", problem });
+        mesh.must({ kind: "forgetMachine", at: mesh.now, machine });
+      }
+      mesh.advance(low);
+      mesh.skip(3_700_000);
     }
-    mesh.advance(low);
-    mesh.skip(2 * 3_600_000);
-    expect(mesh.schedule().kind(low)).toBe("running");
+    expect(stops).toEqual([0, 1, 4]);
   });
 
   test("no GPUs stay idle for components whose pool cannot rent enough now", () => {

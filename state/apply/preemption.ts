@@ -69,7 +69,7 @@ export function preempt(state: State, command: Preempt): ApplyResult {
   const hasPreempted = victims.length > 0;
   moveJob(state, {
     ...chosen,
-    ...(hasPreempted && { hasPreempted }),
+    ...(hasPreempted && { hasPreempted, ...(job.spec.sidecars && { hasPreemptedAt: at }) }),
     state: reserved.length > 0 ? next : dropReservation(next),
   });
   return APPLIED;
