@@ -4,7 +4,6 @@ import { failFast } from "./fail-fast.ts";
 import { partAt } from "./gang.ts";
 import type { LaunchInput, TaskLaunch } from "./launch-input.ts";
 import type { Layout } from "./layout.ts";
-import { setupSeesComponent } from "../model/job/components.ts";
 
 export function setupTask(
   { spec, attempt, partIndex }: LaunchInput,
@@ -12,13 +11,12 @@ export function setupTask(
 ): TaskLaunch | null {
   if (spec.setup === undefined) return null;
   const suffix = attempt.parts.length > 1 ? `-${partAt(attempt, partIndex).node}` : "";
-  const { GPUMESH_COMPONENT: _, ...common } = environment;
   return {
     name: setupCommand(partIndex),
     index: partIndex,
     label: "set-up",
     argv: ["/bin/sh", "-c", failFast(spec.setup, spec)],
-    environment: setupSeesComponent(spec) ? environment : common,
+    environment,
     stdoutName: `stdout-setup${suffix}.txt`,
     stderrName: `stderr-setup${suffix}.txt`,
   };

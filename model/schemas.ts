@@ -324,9 +324,9 @@ const mainComponent = z.object({
   checkpoint: jobSpec.shape.checkpoint,
   /** It begins with a checkpoint that its node restores, or with whatever a directory on shared storage has. */
   resumes: z.enum(["restored", "ifFound"]).exactOptional(),
-  /** Its folder gets the files of an earlier attempt of this same job, if only those beside the checkpoint directory. */
+  /** Its folder gets the files of an earlier attempt of this job or of the one that it reruns, if only those beside the checkpoint directory. */
   restoresOwnFiles: z.literal(true).exactOptional(),
-  /** Nothing that the two setups can see differs, as between the nodes of a gang. */
+  /** The two have the same setup, image, variables, pool and kind of GPU. */
   hasSameSetup: z.literal(true).exactOptional(),
 });
 

@@ -105,7 +105,7 @@ describe("the start of a job with components", () => {
   test.each([
     ["make", {}, true],
     ["make", { environment: [{ name: "MODEL", value: "judge" }] }, undefined],
-    ["make $GPUMESH_COMPONENT", {}, undefined],
+    ["make", { gpu: { kind: "name", name: "H100" } } as const, undefined],
   ])("the setup `%s` with %j counts as the main component's: %s", (setup, own, isSame) => {
     const mesh = new Grpo({ setup }, { ready: "port", ...own }).startServers();
     expect(mesh.attempt(REWARD).main?.hasSameSetup).toBe(isSame);

@@ -92,13 +92,6 @@ export function inComponent({ spec: { component } }: Pick<Numbered, "spec">, rea
   return component === undefined ? reason : `component ${component.name}: ${reason}`;
 }
 
-/** A setup has `$GPUMESH_COMPONENT` only if it or a variable names that. So setups that read the same do the same. */
-export function setupSeesComponent({ setup, environment }: Pick<JobSpec, "setup" | "environment">): boolean {
-  return [setup, ...environment.map(({ value }) => value)].some((text) =>
-    text?.includes("GPUMESH_COMPONENT"),
-  );
-}
-
 /** A limit on running jobs counts a job once in each of its pools. */
 export function countsAsJob({ component }: Pick<JobSpec, "component">): boolean {
   return component?.sharesPool === undefined;

@@ -5,7 +5,6 @@ import { serverAddress, serverPort } from "../../model/job/server.ts";
 import { chooseServerPort } from "../servers.ts";
 import type { State } from "../state.ts";
 import { canonicalJson } from "../digest.ts";
-import { setupSeesComponent } from "../../model/job/components.ts";
 
 /** A job, or one of its components, with the attempt that it is about to get. */
 export interface Placed {
@@ -60,28 +59,22 @@ function describeMain(
     job: { spec },
     attempt,
   } = placed;
+  const hasSameSetup = describeSetup(placed) === describeSetup(sidecar);
+  const isRerun = hasSameSetup && spec.resumes !== undefined && spec.resumes.hasNewCode === undefined;
   const main = defined({
     node,
     firstJob: spec.resumes?.first,
     checkpoint: spec.checkpoint,
     resumes: findResumption(spec, attempt),
-    hasSameSetup: describeSetup(placed) === describeSetup(sidecar) || undefined,
-    restoresOwnFiles: (attempt.from?.attempt ?? 0) > 0 || undefined,
+    hasSameSetup: hasSameSetup || undefined,
+    restoresOwnFiles: (attempt.from && (attempt.from.attempt > 0 || isRerun)) || undefined,
   });
   return defined({ main, omitsDirectory: attempt.omitsDirectory });
 }
 
-/** All by which the setups of two components may differ. */
-function describeSetup({ job: { spec }, attempt }: Placed): string {
-  const { setup, container, environment, secrets, component } = spec;
-  return canonicalJson([
-    setup,
-    container?.image,
-    environment,
-    secrets,
-    attempt.pool?.env,
-    setupSeesComponent(spec) && component?.name,
-  ]);
+function describeSetup({ job: { spec } }: Placed): string {
+  const { setup, container, environment, secrets, pool, gpu } = spec;
+  return canonicalJson([setup, container?.image, environment, secrets, pool, gpu]);
 }
 
 /** @param codePart has the job's shared folder */

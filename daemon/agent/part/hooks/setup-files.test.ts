@@ -29,9 +29,11 @@ it("a lock file that only a sidecar's uv has written calls for uv lock", async (
   expect(await checkAfter("touch uv.lock")).toHaveProperty("reason", expect.stringContaining("Run uv lock"));
 });
 
-it("the files of an equal setup need only exist, because a compiler writes other bytes each time", async () => {
-  expect(await checkAfter("echo other >model", true)).toEqual({ kind: "prepared" });
-  expect(await checkAfter("touch more", true)).toHaveProperty("kind", "refused");
+it("of an equal setup, only a compiled file may differ: a compiler writes other bytes each time", async () => {
+  const build = "echo 1 >k.so; echo 2 >../../main/code/k.so";
+  expect(await checkAfter(build, true)).toEqual({ kind: "prepared" });
+  expect(await checkAfter(build, false)).toHaveProperty("kind", "refused");
+  expect(await checkAfter("echo other >model", true)).toHaveProperty("kind", "refused");
 });
 
 it.each([

@@ -8,7 +8,7 @@ import { readScript } from "./run-script.ts";
 /**
  * Prints the first file of the copy $1 that is newer than the mark $3, if there is one, and that the shared folder $2 does not
  * have alike. What tools note of their own run holds times and paths, and does not count: what they have installed or fetched does.
- * For the same reason, the scripts of a venv need only exist, and with $4 all files.
+ * For the same reason, the scripts of a venv need only exist, and with $4 compiled files.
  */
 const FIND_LOST = String.raw`cd "$1" || exit
 shared=$2 mark=$3
@@ -18,9 +18,9 @@ find . \( -type d \( -name __pycache__ -o -name '*.egg-info' -o -path '*/build/l
   -o -path '*/build/temp.*-*' -o -path '*/build/bdist.*' -o -path '*/build/scripts-*' -o -path '*/.cache/huggingface/download' \) \
   -o -path '*/.git/*' \( -name objects -o -name logs -o -name index -o -name FETCH_HEAD \) \) -prune \
   -o \( -type f -o -type l \) "$@" ! -exec sh -c '
-  [ -z "$IS_SAME" ] || exec test -e "$0/$1" -o -L "$0/$1"
   [ ! -L "$1" ] || exec test "$(readlink "$1")" = "$(readlink "$0/$1")"
   case $1 in
+    *.so | *.so.[0-9]* | *.o | *.a) [ -z "$IS_SAME" ] || exec test -e "$0/$1" ;;
     */pyvenv.cfg | *.dist-info/* | */site-packages/__editable__*) exec test -e "$0/$1" ;;
     */site-packages/*.pth) [ "$(basename "$(dirname "$1")")" != site-packages ] || exec test -e "$0/$1" ;;
     */bin/*) [ ! -e "$(dirname "$1")/../pyvenv.cfg" ] || exec test -e "$0/$1" ;;
