@@ -1,3 +1,4 @@
+import { sendSignal } from "../../daemon/executor/processes/processes.ts";
 import { TestMesh, type TestMeshOptions } from "../harness/test-mesh.ts";
 import { Hosts } from "./hosts.ts";
 
@@ -42,6 +43,8 @@ export async function startOnHosts(
     });
     const stop = async (): Promise<void> => {
       await mesh.stop();
+      // The mesh does not find the processes of a job that runs as another user: they do not name the data folder.
+      for (const pid of hosts.processes()) sendSignal(pid, "SIGKILL");
       hosts.remove();
     };
     return { hosts, mesh, stop };
