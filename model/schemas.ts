@@ -315,7 +315,7 @@ const progress = z.discriminatedUnion("kind", [
 const jobNumber = z.int().min(1).transform(jobId);
 const token = z.string().min(16).max(256);
 
-/** What the nodes of a sidecar know of its job's main component. */
+/** The job's main component, as the nodes of a sidecar know it. */
 const mainComponent = z.object({
   /** Its first node, which has the job's folder. */
   node: name.transform(nodeId),

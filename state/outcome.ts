@@ -59,7 +59,7 @@ export function ownFailure(
   return afterFailure(job, node, failed.code, reason);
 }
 
-/** What follows an attempt that has failed by itself, on this node. */
+/** The outcome of an attempt that has failed by itself, on this node. */
 export function afterFailure(
   job: JobRecord,
   node: NodeId,

@@ -7,7 +7,7 @@ import type { DocumentView, Report } from "../text/document-view.ts";
 
 const ONE_SIZE = "one fixed size for each component";
 
-/** What a job with components cannot have, with what to write instead. */
+/** The properties that a job with components cannot have, each with its replacement. */
 const NOT_WITH_COMPONENTS = {
   array: "a sweep whose job has these components (docs/jobs/sweeps.md)",
   alternatives: `${ONE_SIZE}; for one of several kinds of GPU, write gpu: A100|H100`,

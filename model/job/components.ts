@@ -48,7 +48,7 @@ export function splitComponents(whole: JobSpec, id: JobId): readonly [JobSpec, .
   return [main, ...others];
 }
 
-/** What each component of the job runs and asks for, the main one first. */
+/** The spec of each component of the job, the main one first. */
 export function listComponents<Spec extends Pick<JobSpec, "sidecars">>(
   spec: Spec,
 ): readonly (Spec | Sidecar)[] {

@@ -78,7 +78,7 @@ export function holdingOf(
   }, NOTHING);
 }
 
-/** What all components of the active job hold in the pool. */
+/** The sum of the holdings of all components of the active job in the pool. */
 export function wholeHoldingOf(
   view: Pick<PlanView, "jobs" | "liveJob">,
   job: JobRecord,

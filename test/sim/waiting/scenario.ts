@@ -53,7 +53,7 @@ export interface Scenario {
   readonly rented: { readonly least: number; readonly most: number; readonly usedBytes: number } | null;
   /** Null for a pool without `preemption: fair`. */
   readonly minRunSeconds: number | null;
-  /** What one user may hold; absent for no quota. */
+  /** The quota of one user; absent for none. */
   readonly quota?: { readonly user: string; readonly gpus: number; readonly jobs: number | null };
   /** Submits are among them, so that a failed run is reduced to the jobs that it needs. */
   readonly faults: readonly ((Submit | Operation) & { readonly atMinute: number })[];
