@@ -283,27 +283,31 @@ describe("autoscaling", () => {
     expect(mesh.kind(job)).toBe("running");
   });
 
-  test("a job preempts ever more rarely for machines that do not come", () => {
-    const mesh = new Mesh(1);
-    mesh.rent("cpus", 1, 0);
-    const low = mesh.launch({ ...gpus(8), priority: "low" });
-    mesh.launch(testComponents({ reward: server(0, { pool: CPUS }), train: gpus(8) }));
-    const problem = { kind: "capacity", message: "none left" } as const;
-    const stops = [];
-    for (let hour = 0; hour < 12; hour++) {
-      if (mesh.schedule().kind(low) === "terminating") {
-        stops.push(hour);
-        mesh.stop(low);
+  test.each([0, 72])(
+    "after %i hours in the queue, a job preempts ever more rarely for machines that do not come",
+    (hours) => {
+      const mesh = new Mesh(1);
+      mesh.rent("cpus", 1, 0);
+      const low = mesh.launch({ ...gpus(8), priority: "low" });
+      const job = mesh.submit(testComponents({ reward: server(0, { pool: CPUS }), train: gpus(8) }));
+      mesh.skip(hours * 3_600_000);
+      const problem = { kind: "capacity", message: "none left" } as const;
+      const stops = [];
+      for (let hour = 0; hour < 12; hour++) {
+        if (mesh.schedule().kind(low) === "terminating") {
+          stops.push(hour);
+          mesh.stop(low);
+        }
+        for (const { name: machine } of mesh.schedule().state.cloud.machines.values()) {
+          mesh.must({ kind: "giveUpMachine", at: mesh.now, machine, reason: "refused", problem });
+          mesh.must({ kind: "forgetMachine", at: mesh.now, machine });
+        }
+        mesh.advance(low);
+        mesh.skip(3_700_000);
       }
-      for (const { name: machine } of mesh.schedule().state.cloud.machines.values()) {
-        mesh.must({ kind: "giveUpMachine", at: mesh.now, machine, reason: "refused", problem });
-        mesh.must({ kind: "forgetMachine", at: mesh.now, machine });
-      }
-      mesh.advance(low);
-      mesh.skip(3_700_000);
-    }
-    expect(stops).toEqual([0, 1, 4]);
-  });
+      expect([stops, mesh.kind(job)]).toEqual([[0, 1, 4], "queued"]);
+    },
+  );
 
   test("no GPUs stay idle for components whose pool cannot rent enough now", () => {
     const mesh = rented(2);

@@ -67,9 +67,10 @@ export function preempt(state: State, command: Preempt): ApplyResult {
     ...(backfills && { backfills }),
   };
   const hasPreempted = victims.length > 0;
+  const first = (job.hasPreempted && job.preemptionTimes?.first) ?? at;
   moveJob(state, {
     ...chosen,
-    ...(hasPreempted && { hasPreempted, ...(job.spec.sidecars && { hasPreemptedAt: at }) }),
+    ...(hasPreempted && { hasPreempted, ...(job.spec.sidecars && { preemptionTimes: { first, last: at } }) }),
     state: reserved.length > 0 ? next : dropReservation(next),
   });
   return APPLIED;
