@@ -326,8 +326,6 @@ const mainComponent = z.object({
   resumes: z.enum(["restored", "ifFound"]).exactOptional(),
   /** Its folder gets the files of an earlier attempt of this job or of the one that it reruns, if only those beside the checkpoint directory. */
   restoresOwnFiles: z.literal(true).exactOptional(),
-  /** The two have the same setup, image, variables, pool and kind of GPU. */
-  hasSameSetup: z.literal(true).exactOptional(),
 });
 
 export const attempt = z.object({

@@ -102,15 +102,6 @@ describe("the start of a job with components", () => {
     for (const job of ALL) expect(mesh.attempt(job).addresses).toEqual(addresses);
   });
 
-  test.each([
-    ["make", {}, true],
-    ["make", { environment: [{ name: "MODEL", value: "judge" }] }, undefined],
-    ["make", { gpu: { kind: "name", name: "H100" } } as const, undefined],
-  ])("the setup `%s` with %j counts as the main component's: %s", (setup, own, isSame) => {
-    const mesh = new Grpo({ setup }, { ready: "port", ...own }).startServers();
-    expect(mesh.attempt(REWARD).main?.hasSameSetup).toBe(isSame);
-  });
-
   test("servers start once all are prepared, and the others once all servers are ready", () => {
     const mesh = new Grpo();
     mesh.must(mesh.planAll());

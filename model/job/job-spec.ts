@@ -344,6 +344,8 @@ const oneProgram = z.object({
       first: jobNumber,
       /** It was submitted anew, with `resumeFrom`. */
       hasNewCode: z.literal(true).exactOptional(),
+      /** Its components have the code and the setups of those of the first job. */
+      hasSameSetups: z.literal(true).exactOptional(),
       /** It starts from the checkpoint that this attempt has not used; absent for the newest. */
       attempt: count.exactOptional(),
     })

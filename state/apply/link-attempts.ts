@@ -4,7 +4,6 @@ import { findResumption } from "../../model/job/resumption.ts";
 import { serverAddress, serverPort } from "../../model/job/server.ts";
 import { chooseServerPort } from "../servers.ts";
 import type { State } from "../state.ts";
-import { canonicalJson } from "../digest.ts";
 
 /** A job, or one of its components, with the attempt that it is about to get. */
 export interface Placed {
@@ -38,7 +37,7 @@ export function linkAttempts(state: State, placed: readonly Placed[]): readonly 
     attempt: {
       ...attempt,
       addresses: [...(attempt.addresses ?? []), ...addresses],
-      ...(job === main.job ? describeSidecars(sidecars) : describeMain(main, codePart, { job, attempt })),
+      ...(job === main.job ? describeSidecars(sidecars) : describeMain(main, codePart)),
     },
   }));
 }
@@ -51,30 +50,17 @@ function describeSidecars(sidecars: readonly Placed[]): Pick<Attempt, "nearSidec
 }
 
 function describeMain(
-  placed: Placed,
+  { job: { spec }, attempt }: Placed,
   { node }: Part,
-  sidecar: Placed,
 ): Pick<Attempt, "main" | "omitsDirectory"> {
-  const {
-    job: { spec },
-    attempt,
-  } = placed;
-  const hasSameSetup = describeSetup(placed) === describeSetup(sidecar);
-  const isRerun = hasSameSetup && spec.resumes !== undefined && spec.resumes.hasNewCode === undefined;
   const main = defined({
     node,
     firstJob: spec.resumes?.first,
     checkpoint: spec.checkpoint,
     resumes: findResumption(spec, attempt),
-    hasSameSetup: hasSameSetup || undefined,
-    restoresOwnFiles: (attempt.from && (attempt.from.attempt > 0 || isRerun)) || undefined,
+    restoresOwnFiles: attempt.from && (attempt.from.attempt > 0 || spec.resumes?.hasSameSetups),
   });
   return defined({ main, omitsDirectory: attempt.omitsDirectory });
-}
-
-function describeSetup({ job: { spec } }: Placed): string {
-  const { setup, container, environment, secrets, pool, gpu } = spec;
-  return canonicalJson([setup, container?.image, environment, secrets, pool, gpu]);
 }
 
 /** @param codePart has the job's shared folder */

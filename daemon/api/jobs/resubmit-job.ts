@@ -52,6 +52,7 @@ import { followReruns, isMeetable, type Unmet } from "../../../state/reruns.ts";
 import { isFrozen } from "../../../migration/frozen.ts";
 import type { StateView } from "../../../state/state-view.ts";
 import { ExportCheck } from "./export-check.ts";
+import { noteSameSetups } from "./same-setups.ts";
 import { findAddedExport } from "../../../model/job/export.ts";
 
 /** Merging into a list takes quadratic time. */
@@ -181,7 +182,8 @@ async function rerun(
     ...checkFailureLimit(store.view(), changed.spec, array !== null),
   ];
   if (faults.length > 0) return { jobId: 0, faults };
-  const followed = followReruns(store.view(), { spec: changed.spec, submittedBy: user.name }, array?.indexes);
+  const noted = noteSameSetups(changed.spec, unchanged, earlier.spec.resumes);
+  const followed = followReruns(store.view(), { spec: noted, submittedBy: user.name }, array?.indexes);
   if ("why" in followed) throw refuseUnmet(jobId, changed.spec, followed);
   const marked = asRerunOf(store.view(), followed, earlier);
   const spec = sealVariables(context, marked, requestId, new Set([...secretNames, ...hidden]));

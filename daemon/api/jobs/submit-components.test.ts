@@ -8,7 +8,8 @@ import { secretsOfJob } from "../../orders/open-secrets.ts";
 import { caller, contextOf, jobRequest, NOW, propose, storeOfMesh } from "../api.fixture.ts";
 import { getJob } from "./job-calls.ts";
 import { loadMaskedValues } from "./job-reader.ts";
-import { rerunJob } from "./resubmit-job.ts";
+import { applyChange, rerunJob } from "./resubmit-job.ts";
+import { noteSameSetups } from "./same-setups.ts";
 import { submitJob, submitJobs } from "./submit-calls.ts";
 import { createSweep } from "./sweep-calls.ts";
 
@@ -107,6 +108,28 @@ it.each([
     { path, allowed: expect.stringContaining(allowed) },
   ]);
 });
+
+const RESUMES = { job: jobId(1), first: jobId(1) };
+
+it.each([
+  [{}, undefined, true],
+  [{ set: ["time=1h", "components.train.command=other"] }, undefined, true],
+  [{}, { ...RESUMES, hasSameSetups: true } as const, true],
+  [{}, RESUMES, undefined],
+  [{ set: ["components.gen.setup=fetch", "components.train.setup=fetch"] }, undefined, undefined],
+  [{ env: [{ name: "JUDGE", value: "b" }] }, undefined, undefined],
+])(
+  "a rerun with %j of a job that resumes %j has the setups of the first: %s",
+  async (change, before, isSame) => {
+    const { submit, find } = await openMesh();
+    await submit({ ...WITH_SECRETS, setup: "make", checkpoint: "out" });
+    const { spec } = find(1);
+    const unchanged = { ...spec, resumes: RESUMES };
+    const changed = await applyChange(unchanged, { set: [], env: [], ...change });
+    assert(changed.kind === "job");
+    expect(noteSameSetups(changed.spec, unchanged, before).resumes?.hasSameSetups).toBe(isSame);
+  },
+);
 
 it("neither reruns nor resumes a sidecar, and names its job", async () => {
   const { submit, rerun } = await openMesh();

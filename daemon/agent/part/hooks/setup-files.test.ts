@@ -18,22 +18,15 @@ const BEFORE = `mkdir -p own/code main/code && echo 1 >own/code/a.py && touch ow
   mkdir bin && echo main >bin/tool && ${TOOLS.replaceAll("RUN", "main")}) && cd own/code &&
   until [ -n "$(touch ../now && find ../now -cnewer ../code.unpacked)" ]; do :; done`;
 
-function checkAfter(setup: string, hasSameSetup = false) {
+function checkAfter(setup: string) {
   const folder = temporaryFolder();
   execFileSync("/bin/sh", ["-c", `${BEFORE} && ${setup}`], { cwd: folder });
   const plan = { handle: { dir: join(folder, "own") }, firstDir: join(folder, "main"), setup: {} };
-  return checkSetupFiles(plan as PartPlan, hasSameSetup, new AbortController().signal);
+  return checkSetupFiles(plan as PartPlan, new AbortController().signal);
 }
 
 it("a lock file that only a sidecar's uv has written calls for uv lock", async () => {
   expect(await checkAfter("touch uv.lock")).toHaveProperty("reason", expect.stringContaining("Run uv lock"));
-});
-
-it("of an equal setup, only a compiled file may differ: a compiler writes other bytes each time", async () => {
-  const build = "echo 1 >k.so; echo 2 >../../main/code/k.so";
-  expect(await checkAfter(build, true)).toEqual({ kind: "prepared" });
-  expect(await checkAfter(build, false)).toHaveProperty("kind", "refused");
-  expect(await checkAfter("echo other >model", true)).toHaveProperty("kind", "refused");
 });
 
 it.each([
@@ -46,6 +39,7 @@ it.each([
   ["mkdir -p .venv/bin && touch .venv/pyvenv.cfg .venv/bin/vllm", ".venv/bin/vllm"],
   ["mkdir bin && echo own >bin/tool", "bin/tool"],
   ["echo other >model", "model"],
+  ["echo gen >k.so; echo train >../../main/code/k.so", "k.so"],
   ["echo 3 >>a.py", "a.py"],
   ["mkdir build && touch build/server", "build/server"],
   ["ln -s /own/python python", "python"],

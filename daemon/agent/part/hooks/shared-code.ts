@@ -95,7 +95,7 @@ export function linkCode(plan: PartPlan, when: "before setup" | "after setup"): 
       }
       // The attempt that has saved the checkpoint has passed this check, and may then have changed the files of the setup.
       if (setsUpApart && attempt.main !== undefined && !attempt.main.restoresOwnFiles) {
-        const checked = await checkSetupFiles(plan, attempt.main.hasSameSetup === true, signal);
+        const checked = await checkSetupFiles(plan, signal);
         if (checked.kind === "refused") return checked;
       }
       return readyUnless(
