@@ -284,13 +284,12 @@ describe("autoscaling", () => {
   });
 
   test.each([0, 72])(
-    "after %i hours in the queue, a job preempts ever more rarely for machines that do not come",
+    "after %i hours without a cycle, a job preempts ever more rarely for machines that do not come",
     (hours) => {
       const mesh = new Mesh(1);
       mesh.rent("cpus", 1, 0);
       const low = mesh.launch({ ...gpus(8), priority: "low" });
       const job = mesh.submit(testComponents({ reward: server(0, { pool: CPUS }), train: gpus(8) }));
-      mesh.skip(hours * 3_600_000);
       const problem = { kind: "capacity", message: "none left" } as const;
       const stops = [];
       for (let hour = 0; hour < 12; hour++) {
@@ -303,7 +302,7 @@ describe("autoscaling", () => {
           mesh.must({ kind: "forgetMachine", at: mesh.now, machine });
         }
         mesh.advance(low);
-        mesh.skip(3_700_000);
+        mesh.skip(3_700_000 + (hour === 0 ? hours * 3_600_000 : 0));
       }
       expect([stops, mesh.kind(job)]).toEqual([[0, 1, 4], "queued"]);
     },

@@ -427,8 +427,8 @@ export interface JobRecord extends Submission {
   readonly preempted?: LastPreemption;
   /** Other jobs were stopped for its present or next attempt. */
   readonly hasPreempted?: true;
-  /** When they first and last were (Unix ms); only in a job with components. */
-  readonly preemptionTimes?: { readonly first: number; readonly last: number };
+  /** When they last were (Unix ms), and how long a job with components then waits before it preempts again for new machines. */
+  readonly preemptionPause?: { readonly since: number; readonly ms: number };
   /** At most one for each pool and rule. */
   readonly preemptionSums?: readonly PreemptionSum[];
   readonly resumeTest?: ResumeTest;

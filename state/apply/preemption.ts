@@ -21,6 +21,8 @@ import { moveJob } from "../transition.ts";
 import { dropReservation } from "../../model/job/job-reservation.ts";
 import { isSidecar, listPools } from "../../model/job/components.ts";
 
+const FIRST_PAUSE_MS = 3_600_000;
+
 interface Victim {
   readonly job: JobRecord;
   readonly current: ActiveState;
@@ -67,13 +69,19 @@ export function preempt(state: State, command: Preempt): ApplyResult {
     ...(backfills && { backfills }),
   };
   const hasPreempted = victims.length > 0;
-  const first = (job.hasPreempted && job.preemptionTimes?.first) ?? at;
   moveJob(state, {
     ...chosen,
-    ...(hasPreempted && { hasPreempted, ...(job.spec.sidecars && { preemptionTimes: { first, last: at } }) }),
+    ...(hasPreempted && { hasPreempted, ...(job.spec.sidecars && { preemptionPause: nextPause(job, at) }) }),
     state: reserved.length > 0 ? next : dropReservation(next),
   });
   return APPLIED;
+}
+
+/** The pause triples with each round in vain, because the next machines may not come either. */
+function nextPause(job: JobRecord, at: number): NonNullable<JobRecord["preemptionPause"]> {
+  const before = job.hasPreempted && job.preemptionPause;
+  if (before === undefined) return { since: at, ms: FIRST_PAUSE_MS };
+  return { since: at, ms: at < before.since + before.ms ? before.ms : 3 * before.ms };
 }
 
 /** Orders the attempt to stop. Ranks that are frozen at a mark get no grace period, in which they could begin the next save. */
