@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { listComponents } from "../../../model/job/components.ts";
+import { separateComponents } from "../../../model/job/component-specs.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
 
 /**
@@ -15,13 +15,10 @@ export function noteSameSetups(spec: JobSpec, unchanged: JobSpec, before: JobSpe
     : spec;
 }
 
-function listSetups(whole: JobSpec): readonly unknown[] {
-  return listComponents(whole).map(({ setup, container, environment, secrets, pool, gpu }) => [
-    setup,
-    container?.image,
-    environment,
-    secrets,
-    pool,
-    gpu,
-  ]);
+/** Each component without the properties on which no setup can depend. */
+function listSetups(whole: JobSpec): readonly object[] {
+  return separateComponents(whole).map(
+    ({ toolkit: _, maxRunSeconds: _time, deadline: _due, priority: _rank, maxRetries: _tries, ...rest }) =>
+      rest,
+  );
 }

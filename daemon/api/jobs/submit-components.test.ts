@@ -116,6 +116,8 @@ it.each([
   [{ set: ["time=1h", "components.train.command=other"] }, undefined, true],
   [{}, { ...RESUMES, hasSameSetups: true } as const, true],
   [{}, RESUMES, undefined],
+  [{ set: ["shared=false"] }, undefined, undefined],
+  [{ set: ["inputsFrom=[7]"] }, undefined, undefined],
   [{ set: ["components.gen.setup=fetch", "components.train.setup=fetch"] }, undefined, undefined],
   [{ env: [{ name: "JUDGE", value: "b" }] }, undefined, undefined],
 ])(
