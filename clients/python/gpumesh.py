@@ -803,13 +803,15 @@ def _exactly(answer, count):
 
 
 def _lines(pieces):
-    rest = b""
+    line = bytearray()
     for piece in pieces:
-        *whole, rest = (rest + piece).split(b"\n")
-        for line in whole:
-            yield line.decode("utf-8", "replace")
-    if rest:
-        yield rest.decode("utf-8", "replace")
+        *ends, rest = piece.split(b"\n")
+        for end in ends:
+            yield (line + end).decode("utf-8", "replace")
+            line.clear()
+        line += rest
+    if line:
+        yield line.decode("utf-8", "replace")
 
 
 def _git(folder, *words):

@@ -1,0 +1,39 @@
+// Needs: python
+import { execFile } from "node:child_process";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { makeInstalledLike } from "../../harness/installed-like.ts";
+import { TestMesh } from "../../harness/test-mesh.ts";
+
+const run = promisify(execFile);
+let mesh: TestMesh;
+let login: { readonly url: string; readonly token: string };
+
+beforeAll(async () => {
+  mesh = await TestMesh.start({ daemons: 3, slots: 1, beforeStart: makeInstalledLike });
+  login = await mesh.client.createApiToken("nightly", { role: "contributor" });
+});
+afterAll(() => mesh?.stop());
+
+async function python(...lines: readonly string[]): Promise<string> {
+  const text = ["import gpumesh, os, time", "mesh = gpumesh.connect()", ...lines].join("\n");
+  const env = {
+    PATH: process.env["PATH"],
+    PYTHONPATH: join(import.meta.dirname, "../../../clients/python"),
+    PYTHONDONTWRITEBYTECODE: "1",
+    GPUMESH_URL: login.url,
+    GPUMESH_TOKEN: login.token,
+    GPUMESH_CA_FILE: join(mesh.contextDir, "ca.pem"),
+  };
+  return (await run("python3", ["-c", text], { cwd: mesh.dir, env })).stdout;
+}
+
+it("a line comes whole from any pieces, and a progress bar's is not copied for each", async () => {
+  const said = await python(
+    "print(list(gpumesh._lines([b'a', b'\\xc3', b'\\xa9\\n\\nb\\nc', b'', b'\\r', b'd\\n', b'e'])))",
+    // Copying the line for each piece would take 10 TB.
+    "print([len(line) for line in gpumesh._lines([b'loss 0.12\\r' * 2] * 1_000_000)])",
+  );
+  expect(said).toBe("['aé', '', 'b', 'c\\rd', 'e']\n[20000000]\n");
+});
