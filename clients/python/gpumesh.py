@@ -612,7 +612,12 @@ class Mesh:
             while wanted := [nth for nth, reply in enumerate(put(*offers)) if reply["wanted"]]:
                 for nth in wanted:
                     archive.seek(nth * _CHUNK_BYTES)
-                    put(offers[nth], {"data": archive.read(_CHUNK_BYTES)})
+                    try:
+                        put(offers[nth], {"data": archive.read(_CHUNK_BYTES)})
+                    except GpumeshError:
+                        # The leader refuses a chunk that it has since got, from a parallel call or a repeat of this one.
+                        if put(offers[nth])[0]["wanted"]:
+                            raise
             return put(*offers, {"complete": True})[-1]["stored"]
 
     def _submit(self, method, field, file, **request):

@@ -29,6 +29,19 @@ async function python(...lines: readonly string[]): Promise<string> {
   return (await run("python3", ["-c", text], { cwd: mesh.dir, env })).stdout;
 }
 
+it("threads that upload the same folder at once each get a job", async () => {
+  const said = await python(
+    "from concurrent.futures import ThreadPoolExecutor",
+    "os.mkdir('project')",
+    "jobs = set()",
+    "for edit in range(3):",
+    "    with open('project/train.py', 'w') as file: file.write(f'print({edit})')",
+    "    jobs.update(ThreadPoolExecutor(8).map(lambda _: mesh.run('true', 'project', slots=1, hold=True), range(8)))",
+    "print(len(jobs))",
+  );
+  expect(said).toBe("24\n");
+});
+
 it("a line comes whole from any pieces, and a progress bar's is not copied for each", async () => {
   const said = await python(
     "print(list(gpumesh._lines([b'a', b'\\xc3', b'\\xa9\\n\\nb\\nc', b'', b'\\r', b'd\\n', b'e'])))",
