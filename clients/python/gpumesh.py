@@ -67,7 +67,10 @@ ENDED = ("succeeded", "failed", "cancelled")
 _RETRY_SECONDS = 60
 _LOST_SECONDS = 10
 _PAUSE_SECONDS = 1
+_CONNECT_SECONDS = 5
 _SILENT_SECONDS = 60
+_HOSTS_SECONDS = 300
+_HOSTS_MAX = 5
 _LAST_MESSAGE = 2
 _CHUNK_BYTES = 256 * 1024
 _UPLOAD_BYTES_MAX = 1024**3
@@ -289,7 +292,9 @@ class Mesh:
         parts = urllib.parse.urlsplit(url)
         if parts.scheme != "https" or not parts.hostname:
             raise ValueError(f"url is {url!r}; it must be like https://10.0.0.4:7481")
-        self._host = parts.hostname
+        self._given_host = self._host = parts.hostname
+        self._other_hosts: list[str] = []
+        self._hosts_listed_at = -math.inf
         self._port = parts.port or 443
         self._token = token
         self._submitted: set[int] = set()
@@ -298,7 +303,7 @@ class Mesh:
         self._arguments = (url, token, ca_file and os.path.abspath(ca_file))
 
     def __reduce__(self):
-        return type(self), self._arguments, {"_submitted": set(self._submitted)}
+        return type(self), self._arguments, {"_submitted": set(self._submitted), "_other_hosts": self._other_hosts}
 
     def run(
         self,
@@ -700,26 +705,46 @@ class Mesh:
             answer.close()
 
     def _ask(self, method, request, content_type, read):
+        if time.monotonic() - self._hosts_listed_at > _HOSTS_SECONDS:
+            self._other_hosts = _choose_hosts(self._post("ListNodes", {}, "application/json", json.load)["nodes"])
+            self._hosts_listed_at = time.monotonic()
+        return self._post(method, request, content_type, read)
+
+    def _post(self, method, request, content_type, read):
         """Repeats the call while the mesh has no leader or does not answer. `requestId` makes that safe."""
-        until = time.monotonic() + _RETRY_SECONDS
         headers = {"Authorization": "Bearer " + self._token, "Content-Type": content_type}
         body = request if isinstance(request, str) else _to_json(request)
-        while True:
-            line = http.client.HTTPSConnection(self._host, self._port, context=self._tls, timeout=_SILENT_SECONDS)
+        # The daemon that has answered last gets every other try, because this machine may reach no other.
+        hosts = [host for other in (*self._other_hosts, self._given_host) for host in (self._host, other)]
+        until = math.inf
+        for host in itertools.cycle(hosts):
+            line = http.client.HTTPSConnection(host, self._port, context=self._tls, timeout=_CONNECT_SECONDS)
             try:
+                line.connect()
+                line.sock.settimeout(_SILENT_SECONDS)
                 line.request("POST", "/gpumesh.v1.Api/" + method, body, headers)
                 answer = line.getresponse()
                 if answer.status == 200:
+                    self._host = host
                     return read(answer)
                 error = _refusal(answer)
-            except ssl.SSLCertVerificationError:
-                raise
             except (OSError, http.client.HTTPException) as broken:
-                error = ConnectionError(f"{self._host}:{self._port} does not answer: {broken!r}")
-            is_passing = isinstance(error, ConnectionError) or error.code == "unavailable"
-            if not is_passing or time.monotonic() > until:
+                # Another server may have a lost node's address by now.
+                if isinstance(broken, ssl.SSLCertVerificationError) and host == self._given_host == hosts[0]:
+                    raise
+                error = ConnectionError(f"{host}:{self._port} does not answer: {broken!r}")
+            if isinstance(error, GpumeshError) and error.code != "unavailable":
+                raise error
+            until = min(until, time.monotonic() + _RETRY_SECONDS)
+            if time.monotonic() > until and host == hosts[0]:
                 raise error
             time.sleep(_PAUSE_SECONDS)
+
+
+def _choose_hosts(nodes):
+    """The hosts of a few nodes that are not lost. Voters come first, because they tend to stay."""
+    alive = sorted((node for node in nodes if node["state"] != "lost"), key=lambda node: node["raftRole"] != "voter")
+    return [urllib.parse.urlsplit("//" + node["address"]).hostname for node in alive if node["address"]][:_HOSTS_MAX]
 
 
 def _is_exported(ended):

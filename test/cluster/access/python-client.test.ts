@@ -1,8 +1,9 @@
 // Needs: python
 import { execFile } from "node:child_process";
+import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { afterAll, assert, beforeAll, expect, it } from "vitest";
 import { makeInstalledLike } from "../../harness/installed-like.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
 
@@ -49,4 +50,23 @@ it("a line comes whole from any pieces, and a progress bar's is not copied for e
     "print([len(line) for line in gpumesh._lines([b'loss 0.12\\r' * 2] * 1_000_000)])",
   );
   expect(said).toBe("['aé', '', 'b', 'c\\rd', 'e']\n[20000000]\n");
+});
+
+it("a program goes on through another daemon when its own dies for good", async () => {
+  await mesh.until(async () => (await mesh.client.status()).voters.length === 3, "three daemons vote");
+  const called = mesh.daemons.find(({ address }) => address.startsWith(`${new URL(login.url).hostname}:`));
+  assert(called);
+  const said = python(
+    "import pickle",
+    `job = mesh.run('echo done', None, slots=1, hold=True, exclude_nodes=['${called.name}'])`,
+    "copy = pickle.loads(pickle.dumps(mesh))",
+    "open('submitted', 'w').close()",
+    "while not os.path.exists('killed'): time.sleep(0.05)",
+    "mesh.call('ChangeJob', requestId='release-after-the-kill', jobId=job, action='release')",
+    "print(mesh.wait(job)['state'], *copy.logs(job))",
+  );
+  await Promise.race([said, mesh.until(() => existsSync(join(mesh.dir, "submitted")), "it has submitted")]);
+  await called.killNode();
+  writeFileSync(join(mesh.dir, "killed"), "");
+  expect(await said).toBe("succeeded done\n");
 });
