@@ -72,6 +72,7 @@ _SILENT_SECONDS = 60
 _HOSTS_SECONDS = 300
 _HOSTS_MAX = 5
 _LAST_MESSAGE = 2
+_LINKS_MAX = 40  # As MAXSYMLINKS in Linux.
 _CHUNK_BYTES = 256 * 1024
 _UPLOAD_BYTES_MAX = 1024**3
 # The CLI's shell-commands.ts, read-paths.ts, require-inputs.ts and python-environment.ts have the same rules.
@@ -450,11 +451,21 @@ class Mesh:
         node: str | None = None,
         attempt: int | None = None,
     ) -> str:
-        """Writes one version of a file of the job, such as model.pt, to `to`, by default into the working directory."""
-        job = self._number(job)
-        found = self._find_file(job, os.fspath(path), node, attempt or 0)
-        name = os.path.basename(found["path"])
+        """Writes one version of a file or folder of the job, such as model.pt, to `to`, by default into the working directory.
+
+        A folder has the files of all nodes, and copies in place of links. It replaces no local folder.
+        """
+        job, path = self._number(job), os.fspath(path)
+        files, faults = self._list_files(job, attempt or 0)
+        folder = _find_folder(_filter_node(files, node), path)
+        found = None if folder else self._find_file(job, path, node, attempt or 0, files, faults)
+        name = os.path.basename(folder or found["path"])
         to = os.path.join(to, name) if to and os.path.isdir(to) else os.fspath(to or name)
+        if folder:
+            if faults and node is None:
+                raise GpumeshError("unavailable", f"{folder} may lack files; give node for those of one node. {faults}")
+            self._download_folder(job, _filter_node(files, node), folder, node, Path(to))
+            return to
         part = Path(to).with_name(f".{uuid.uuid4().hex}.part")
         try:
             with part.open("w+b") as file:
@@ -542,10 +553,32 @@ class Mesh:
         ]
         return files, faults
 
-    def _find_file(self, job, path, node, attempt):
-        files, faults = self._list_files(job, attempt)
+    def _download_folder(self, job, files, folder, node, to):
+        if os.path.lexists(to):
+            raise FileExistsError(f"{to} exists, and its files could mix with the job's: remove it, or give another `to`")
+        listed = list(_list_folder(files, folder))
+        with tempfile.TemporaryDirectory(".part", ".", to.parent) as draft:
+            has_sizes = True
+            for name, found in listed:
+                path = Path(draft, "folder", name)
+                if path.exists():
+                    with path.open("rb") as file:
+                        is_same = path.stat().st_size == found["size"] and _begins_with(self._read_file(job, found), file)
+                    if not is_same:
+                        raise GpumeshError("failed_precondition", f"the nodes of job {job} differ in {folder}/{name}: give node")
+                    continue
+                path.parent.mkdir(parents=True, exist_ok=True)
+                with open(path, "wb", opener=functools.partial(os.open, mode=found["mode"] & 0o777 | 0o600)) as file:
+                    file.writelines(self._read_file(job, found))
+                    has_sizes = has_sizes and file.tell() == found["size"]
+            now = _list_folder(_filter_node(self._list_files(job, files[0]["attempt"])[0], node), folder)
+            if not has_sizes or sorted(map(repr, now)) != sorted(map(repr, listed)):
+                raise GpumeshError("aborted", f"job {job} changed {folder} during the download: try again")
+            Path(draft, "folder").rename(to)
+
+    def _find_file(self, job, path, node, attempt, files, faults):
         if node is not None:
-            path = _follow_links([file for file in files if file["node"] == node], path)
+            path = _follow_links(_filter_node(files, node), path)
             unlisted = {"node": node, "path": path, "size": None, "attempt": attempt}
             return next((file for file in files if (file["node"], file["path"]) == (node, path)), unlisted)
         path = _follow_links(files, path)
@@ -856,8 +889,7 @@ def _git(folder, *words):
 def _follow_links(files, path):
     """The path without links, for a whole path of these files or for its end."""
     links = {file["path"]: file["link"] for file in files if file.get("link")}
-    # As MAXSYMLINKS in Linux.
-    for _ in range(40):
+    for _ in range(_LINKS_MAX):
         names = path.split("/")
         if any(file["path"] in (path, "code/" + path) and not file.get("link") for file in files):
             break
@@ -868,6 +900,61 @@ def _follow_links(files, path):
         link, rest = steps[0]
         path = os.path.normpath(os.path.join(os.path.dirname(link), links[link], *rest))
     return path
+
+
+def _filter_node(files, node):
+    return [file for file in files if node in (None, file["node"])]
+
+
+def _find_folder(files, path):
+    """The whole path of the folder with this path or end of a path. None if there is none, or also such a file."""
+    end = "/" + _follow_links(files, posixpath.normpath(path))
+    if not path.endswith("/") and any(("/" + file["path"]).endswith(end) for file in files):
+        return None
+    parents = {posixpath.dirname(file["path"]) for file in files}
+    folders = {one for parent in parents for one in itertools.accumulate(parent.split("/"), posixpath.join)}
+    whole = [one for one in (end[1:], "code" + end) if one in folders]
+    found = whole[:1] or sorted(one for one in folders if one.endswith(end))
+    if len(found) > 1:
+        raise GpumeshError("invalid_argument", f"there are several folders {path}: give one, such as {found[0]} or {found[1]}")
+    return found[0] if found else None
+
+
+def _list_folder(files, folder, way=()):
+    """Yields each file below the folder, after its path there. A link stands for the files to which it leads."""
+    links = {(file["node"], file["path"]): file["link"] for file in files if file["link"]}
+    plain = {(file["node"], file["path"]): file for file in files if not file["link"]}
+    for file in (one for one in files if one["path"].startswith(folder + "/")):
+        name = file["path"][len(folder) + 1 :]
+        if {"", ".."} & set(name.split("/")):
+            raise GpumeshError("data_loss", f"{file['node']} lists the invalid path {file['path']}")
+        target = _resolve_links(links, file["node"], file["path"])
+        if (file["node"], target) in plain:
+            yield name, plain[file["node"], target]
+            continue
+        inner = list(_list_folder(files, target, (*way, folder))) if target and target not in (*way, folder) else []
+        if not inner:
+            why = f"{file['path']} is a link to {file['link']}, which is no result of the job or a circle"
+            raise GpumeshError("failed_precondition", f"{why}: use gpumesh job files get")
+        yield from ((f"{name}/{path}", found) for path, found in inner)
+
+
+def _resolve_links(links, node, path):
+    """Follows links as the node would. None if the way leaves the results, or is a circle."""
+    walked, ahead, count = [], path.split("/"), 0
+    while ahead:
+        name = ahead.pop(0)
+        link = links.get((node, "/".join([*walked, name])), "")
+        count += bool(link)
+        if link.startswith("/") or count > _LINKS_MAX or (name == ".." and not walked):
+            return None
+        if link:
+            ahead[:0] = link.split("/")
+        elif name == "..":
+            walked.pop()
+        elif name not in ("", "."):
+            walked.append(name)
+    return "/".join(walked)
 
 
 def _pack(folder, file, data_paths):

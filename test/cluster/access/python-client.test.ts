@@ -52,6 +52,38 @@ it("a line comes whole from any pieces, and a progress bar's is not copied for e
   expect(said).toBe("['aé', '', 'b', 'c\\rd', 'e']\n[20000000]\n");
 });
 
+it("a folder comes whole, with the shards of all nodes and copies for its links", async () => {
+  const script = [
+    "cd $GPUMESH_JOB_TEMP; mkdir -p out/step-3/deep common own",
+    "echo $GPUMESH_NODE_INDEX | tee own/rank >out/step-3/deep/shard-$GPUMESH_NODE_INDEX",
+    "echo same >out/step-3/run; chmod +x out/step-3/run; echo words >common/vocab",
+    "ln -s ../../common/vocab out/step-3/vocab; ln -s ../../common out/step-3/all; ln -s step-3 out/best",
+    "mkdir loop; ln -s . loop/self",
+  ].join("; ");
+  const said = await python(
+    "import pathlib",
+    `job = mesh.run(${JSON.stringify(script)}, None, nodes=2, slots=1, every_node=True)`,
+    "assert mesh.wait(job)['state'] == 'succeeded'",
+    "os.mkdir('got'); os.chdir('got')",
+    "best = pathlib.Path(mesh.download(job, 'out/best', 'model'))",
+    "print(*sorted(f'{one}={one.read_text().strip()}' for one in best.rglob('*') if one.is_file()))",
+    "print(os.access('model/run', os.X_OK), os.access('model/vocab', os.X_OK), mesh.download(job, 'common/'))",
+    "for path in ('common', 'own', 'loop'):",
+    "    try: mesh.download(job, path)",
+    "    except (FileExistsError, gpumesh.GpumeshError) as error: print(str(error).split(': ')[-1])",
+    "print(*sorted(os.listdir()), mesh.download(job, 'own', node=mesh.files(job)[0]['node']))",
+  );
+  expect(said.split("\n")).toEqual([
+    "model/all/vocab=words model/deep/shard-0=0 model/deep/shard-1=1 model/run=same model/vocab=words",
+    "True False common",
+    "remove it, or give another `to`",
+    "give node",
+    "use gpumesh job files get",
+    "common model own",
+    "",
+  ]);
+});
+
 it("a program goes on through another daemon when its own dies for good", async () => {
   await mesh.until(async () => (await mesh.client.status()).voters.length === 3, "three daemons vote");
   const called = mesh.daemons.find(({ address }) => address.startsWith(`${new URL(login.url).hostname}:`));
