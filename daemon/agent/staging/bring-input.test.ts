@@ -128,7 +128,7 @@ it("fails if the nodes of a gang wrote different files to one path, but takes al
 });
 
 it("takes no file of a sidecar's setup in place of the main component's", async () => {
-  sh("echo policy >n1/model.bin; echo judge >n2/model.bin; touch -d @1 n1/model.bin");
+  sh("echo policy >n1/model.bin; echo reward >n2/model.bin; touch -d @1 n1/model.bin");
   await Promise.all([serve("n1"), serve("n2")]);
   const { job, parts } = toInput(1, [["n1", "n2"]]);
   const sidecar = { job: jobId(2), sidecar: { main: job, name: "reward" } };

@@ -2,6 +2,15 @@ import { isDeepStrictEqual } from "node:util";
 import { separateComponents } from "../../../model/job/component-specs.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
 
+/** The properties on which no setup can depend. */
+const UNSEEN_BY_SETUP = {
+  toolkit: null,
+  maxRunSeconds: null,
+  deadline: null,
+  priority: null,
+  maxRetries: null,
+} satisfies Partial<Record<keyof JobSpec, null>>;
+
 /**
  * Notes in a resumed rerun that its setups are those whose files the first job's nodes have compared.
  *
@@ -15,10 +24,6 @@ export function noteSameSetups(spec: JobSpec, unchanged: JobSpec, before: JobSpe
     : spec;
 }
 
-/** Each component without the properties on which no setup can depend. */
 function listSetups(whole: JobSpec): readonly object[] {
-  return separateComponents(whole).map(
-    ({ toolkit: _, maxRunSeconds: _time, deadline: _due, priority: _rank, maxRetries: _tries, ...rest }) =>
-      rest,
-  );
+  return separateComponents(whole).map((one) => ({ ...one, ...UNSEEN_BY_SETUP }));
 }

@@ -119,7 +119,7 @@ it.each([
   [{ set: ["shared=false"] }, undefined, undefined],
   [{ set: ["inputsFrom=[7]"] }, undefined, undefined],
   [{ set: ["components.gen.setup=fetch", "components.train.setup=fetch"] }, undefined, undefined],
-  [{ env: [{ name: "JUDGE", value: "b" }] }, undefined, undefined],
+  [{ env: [{ name: "MODEL", value: "b" }] }, undefined, undefined],
 ])(
   "a rerun with %j of a job that resumes %j has the setups of the first: %s",
   async (change, before, isSame) => {

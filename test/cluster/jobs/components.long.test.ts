@@ -104,7 +104,7 @@ it("each component has the environment of its own setup, and a setup that would 
 });
 
 it("one setup for all fails the job if it gives the components different files", async () => {
-  const components = { gen: { ...SERVER, env: { MODEL: "judge" } }, train: { gpus: 1, command: "true" } };
+  const components = { gen: { ...SERVER, env: { MODEL: "reward" } }, train: { gpus: 1, command: "true" } };
   const id = await submit({ setup: "echo $MODEL >model", components });
   expect((await mesh.client.wait(id)).reason).toMatch(/component gen: .*"model"/);
 });

@@ -34,7 +34,7 @@ it.each([
   ["echo weights >model", null],
   ["mkdir -p x.egg-info build/lib __pycache__ && touch x.egg-info/a build/lib/a __pycache__/a", null],
   [TOOLS.replaceAll("RUN", "own"), null],
-  ["mkdir .models && echo judge >.models/a", ".models/a"],
+  ["mkdir .models && echo reward >.models/a", ".models/a"],
   ["mkdir -p lib/.git/refs && echo other >lib/.git/refs/main", "lib/.git/refs/main"],
   ["mkdir -p .venv/bin && touch .venv/pyvenv.cfg .venv/bin/vllm", ".venv/bin/vllm"],
   ["mkdir bin && echo own >bin/tool", "bin/tool"],
