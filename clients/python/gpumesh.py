@@ -603,16 +603,17 @@ class Mesh:
     def _read_file(self, job, file):
         """Its bytes, which go on where a connection broke."""
         source = {name: file[name] for name in ("attempt", "node", "path")}
-        offset, since = 0, time.monotonic()
+        offset, failed_at = 0, math.inf
         while True:
             try:
                 for piece in self._stream("ReadJobFile", jobId=job, offset=offset, **source):
                     data = base64.b64decode(piece["data"])
-                    offset, since = offset + len(data), time.monotonic()
+                    offset, failed_at = offset + len(data), math.inf
                     yield data
                 return
             except ConnectionError:
-                if time.monotonic() - since > _RETRY_SECONDS:
+                failed_at = min(failed_at, time.monotonic())
+                if time.monotonic() - failed_at > _RETRY_SECONDS:
                     raise
 
     def _find_environment(self, job, is_required):
@@ -686,15 +687,14 @@ class Mesh:
     def _log(self, job, attempt, command, stream, follow, on_gap):
         """The bytes of one log, each once, however often the connection breaks."""
         request = {"jobId": job, "attempt": attempt, "command": command, "stream": stream.upper(), "follow": follow}
-        offset = 0
-        since = time.monotonic()
+        offset, failed_at = 0, math.inf
         while True:
             why = "it is not complete"
             try:
                 for message in self._stream("ReadLog", offset=offset, **request):
                     data = base64.b64decode(message["data"])
                     offset = message["offset"] + len(data)
-                    since = time.monotonic()
+                    failed_at = math.inf
                     if message.get("afterGap"):
                         on_gap(attempt)
                     yield data
@@ -712,9 +712,8 @@ class Mesh:
                     raise
                 why = error
             is_over = any(one["number"] == attempt and one["outcome"] for one in self.job(job)["attempts"])
-            if not is_over and follow:
-                since = time.monotonic()
-            elif time.monotonic() - since > _LOST_SECONDS:
+            failed_at = min(failed_at, time.monotonic()) if is_over or not follow else math.inf
+            if time.monotonic() - failed_at > _LOST_SECONDS:
                 yield f"gpumesh: the rest of the output of attempt {attempt} is lost: {why}\n".encode()
                 return
             time.sleep(_PAUSE_SECONDS)

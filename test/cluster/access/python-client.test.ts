@@ -52,6 +52,23 @@ it("a line comes whole from any pieces, and a progress bar's is not copied for e
   expect(said).toBe("['aé', '', 'b', 'c\\rd', 'e']\n[20000000]\n");
 });
 
+it("a log and a file go on after a daemon has been silent for a minute", async () => {
+  const said = await python(
+    "job = mesh.run('echo loss=0.9 | tee $GPUMESH_JOB_TEMP/loss', None, slots=1)",
+    "mesh.wait(job)",
+    "stream, clock, silent = mesh._stream, time.monotonic, {'ReadLog', 'ReadJobFile'}",
+    "def time_out_once(method, **request):",
+    "    if method in silent:",
+    "        silent.remove(method)",
+    "        time.monotonic = lambda: clock() + 61 * (2 - len(silent))",
+    "        raise ConnectionError('timed out')",
+    "    return stream(method, **request)",
+    "mesh._stream = time_out_once",
+    "print(mesh.metrics(job, 'loss'), open(mesh.download(job, 'loss')).read())",
+  );
+  expect(said).toBe("[0.9] loss=0.9\n\n");
+});
+
 it("a folder comes whole, with the shards of all nodes and copies for its links", async () => {
   const script = [
     "cd $GPUMESH_JOB_TEMP; mkdir -p out/step-3/deep common own",
