@@ -453,19 +453,20 @@ class Mesh:
     ) -> str:
         """Writes one version of a file or folder of the job, such as model.pt, to `to`, by default into the working directory.
 
-        A folder has the files of all nodes, and copies in place of links. It replaces no local folder.
+        A folder has the files of all nodes, and copies in place of links. `to` is then its new path, which must not exist.
         """
         job, path = self._number(job), os.fspath(path)
         files, faults = self._list_files(job, attempt or 0)
         folder = _find_folder(_filter_node(files, node), path)
-        found = None if folder else self._find_file(job, path, node, attempt or 0, files, faults)
-        name = os.path.basename(folder or found["path"])
-        to = os.path.join(to, name) if to and os.path.isdir(to) else os.fspath(to or name)
+        if folder and faults:
+            raise GpumeshError("unavailable", f"{folder} may lack files ({faults}): gpumesh job files get fetches the others")
         if folder:
-            if faults and node is None:
-                raise GpumeshError("unavailable", f"{folder} may lack files; give node for those of one node. {faults}")
+            to = os.fspath(to or os.path.basename(folder))
             self._download_folder(job, _filter_node(files, node), folder, node, Path(to))
             return to
+        found = self._find_file(job, path, node, attempt or 0, files, faults)
+        name = os.path.basename(found["path"])
+        to = os.path.join(to, name) if to and os.path.isdir(to) else os.fspath(to or name)
         part = Path(to).with_name(f".{uuid.uuid4().hex}.part")
         try:
             with part.open("w+b") as file:
@@ -906,14 +907,22 @@ def _filter_node(files, node):
 
 
 def _find_folder(files, path):
-    """The whole path of the folder with this path or end of a path. None if there is none, or also such a file."""
-    end = "/" + _follow_links(files, posixpath.normpath(path))
-    if not path.endswith("/") and any(("/" + file["path"]).endswith(end) for file in files):
-        return None
+    """The whole path of the folder that `path` names, or None. A whole path goes before the end of one, and then a file."""
     parents = {posixpath.dirname(file["path"]) for file in files}
     folders = {one for parent in parents for one in itertools.accumulate(parent.split("/"), posixpath.join)}
-    whole = [one for one in (end[1:], "code" + end) if one in folders]
-    found = whole[:1] or sorted(one for one in folders if one.endswith(end))
+    links = {(file["node"], file["path"]): file["link"] for file in files if file["link"]}
+    paths, nodes = {file["path"] for file in files}, sorted({file["node"] for file in files})
+    wanted = posixpath.normpath(path)
+    for start in (wanted, "code/" + wanted):
+        targets = {_resolve_links(links, node, start) for node in nodes}
+        if targets & paths:
+            return None
+        if found := sorted(targets & folders):
+            break
+    else:
+        end = "/" + _follow_links(files, wanted)
+        is_file = not path.endswith("/") and any(("/" + one).endswith(end) for one in paths)
+        found = [] if is_file else sorted(one for one in folders if ("/" + one).endswith(end))
     if len(found) > 1:
         raise GpumeshError("invalid_argument", f"there are several folders {path}: give one, such as {found[0]} or {found[1]}")
     return found[0] if found else None

@@ -85,8 +85,8 @@ it("a folder comes whole, with the shards of all nodes and copies for its links"
     "best = pathlib.Path(mesh.download(job, 'out/best', 'model'))",
     "print(*sorted(f'{one}={one.read_text().strip()}' for one in best.rglob('*') if one.is_file()))",
     "print(os.access('model/run', os.X_OK), os.access('model/vocab', os.X_OK), mesh.download(job, 'common/'))",
-    "for path in ('common', 'own', 'loop'):",
-    "    try: mesh.download(job, path)",
+    "for words in (['common'], ['out/best', 'model'], ['own'], ['loop']):",
+    "    try: mesh.download(job, *words)",
     "    except (FileExistsError, gpumesh.GpumeshError) as error: print(str(error).split(': ')[-1])",
     "print(*sorted(os.listdir()), mesh.download(job, 'own', node=mesh.files(job)[0]['node']))",
   );
@@ -94,11 +94,22 @@ it("a folder comes whole, with the shards of all nodes and copies for its links"
     "model/all/vocab=words model/deep/shard-0=0 model/deep/shard-1=1 model/run=same model/vocab=words",
     "True False common",
     "remove it, or give another `to`",
+    "remove it, or give another `to`",
     "give node",
     "use gpumesh job files get",
     "common model own",
     "",
   ]);
+});
+
+it("a folder's whole path goes before a deeper file or link of its name", async () => {
+  const said = await python(
+    "entries = dict.fromkeys(['best/w', 'pre/step-1/w', 'model/w', 'model/tok/model', 'step-2/w'], '')",
+    "entries.update({'pre/best': 'step-1', 'last': 'step-2', 'w': 'best/w'})",
+    "files = [{'node': 'n1', 'path': 'code/' + path, 'link': link} for path, link in entries.items()]",
+    "print(*(gpumesh._find_folder(files, path) for path in ('best', 'model', 'last', 'pre/best/', 'tok', 'w', 'none')))",
+  );
+  expect(said).toBe("code/best code/model code/step-2 code/pre/step-1 code/model/tok None None\n");
 });
 
 it("a program goes on through another daemon when its own dies for good", async () => {
