@@ -911,21 +911,19 @@ def _find_folder(files, path):
     parents = {posixpath.dirname(file["path"]) for file in files}
     folders = {one for parent in parents for one in itertools.accumulate(parent.split("/"), posixpath.join)}
     links = {(file["node"], file["path"]): file["link"] for file in files if file["link"]}
-    paths, nodes = {file["path"] for file in files}, sorted({file["node"] for file in files})
+    plain = {file["path"] for file in files if not file["link"]}
+    nodes = {file["node"] for file in files}
     wanted = posixpath.normpath(path)
-    for start in (wanted, "code/" + wanted):
-        targets = {_resolve_links(links, node, start) for node in nodes}
-        if targets & paths:
+    for tops in [] if wanted.startswith("/") else [[""], ["code"], folders]:
+        targets = {_resolve_links(links, node, f"{top}/{wanted}") for top in tops for node in nodes}
+        if targets & plain and not path.endswith("/"):
             return None
-        if found := sorted(targets & folders):
-            break
-    else:
-        end = "/" + _follow_links(files, wanted)
-        is_file = not path.endswith("/") and any(("/" + one).endswith(end) for one in paths)
-        found = [] if is_file else sorted(one for one in folders if ("/" + one).endswith(end))
-    if len(found) > 1:
-        raise GpumeshError("invalid_argument", f"there are several folders {path}: give one, such as {found[0]} or {found[1]}")
-    return found[0] if found else None
+        found = sorted(targets & folders - {""})
+        if len(found) > 1:
+            raise GpumeshError("invalid_argument", f"there are several folders {path}: give one, such as {found[0]}")
+        if found:
+            return found[0]
+    return None
 
 
 def _list_folder(files, folder, way=()):

@@ -107,9 +107,14 @@ it("a folder's whole path goes before a deeper file or link of its name", async 
     "entries = dict.fromkeys(['best/w', 'pre/step-1/w', 'model/w', 'model/tok/model', 'step-2/w'], '')",
     "entries.update({'pre/best': 'step-1', 'last': 'step-2', 'w': 'best/w'})",
     "files = [{'node': 'n1', 'path': 'code/' + path, 'link': link} for path, link in entries.items()]",
-    "print(*(gpumesh._find_folder(files, path) for path in ('best', 'model', 'last', 'pre/best/', 'tok', 'w', 'none')))",
+    "files += [{'node': 'n2', 'path': 'code/a/twice/w', 'link': ''}, {'node': 'n2', 'path': 'code/b/twice', 'link': '../best'}]",
+    "print(*(gpumesh._find_folder(files, path) for path in ('best', 'model', 'last', 'pre/best/', 'tok', 'w', '/best')))",
+    "try: gpumesh._find_folder(files, 'twice')",
+    "except gpumesh.GpumeshError as error: print(error.code)",
   );
-  expect(said).toBe("code/best code/model code/step-2 code/pre/step-1 code/model/tok None None\n");
+  expect(said).toBe(
+    "code/best code/model code/step-2 code/pre/step-1 code/model/tok None None\ninvalid_argument\n",
+  );
 });
 
 it("a program goes on through another daemon when its own dies for good", async () => {
