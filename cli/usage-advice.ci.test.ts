@@ -92,6 +92,7 @@ describe("the table leads only to", () => {
         command: "ls",
         mpi: field.startsWith("processes"),
         ...(field.startsWith("containerS") && { image: "i" }),
+        ...(field.startsWith("components") && { components: { gen: { ready: "port" } } }),
       }),
     ],
     ["pool", () => ({ constrainGpus: true })],

@@ -99,7 +99,7 @@ export const ROWS: Record<
   ],
   priority: [
     {
-      ...inSidecar({ pool: "strict" }, { time: "1h", priority: 100 }),
+      ...inSidecar({ pool: "strict", ready: "port" }, { time: "1h", priority: 100 }),
       says: /limits.priority/,
       binds: CONFINED,
     },
