@@ -1,5 +1,4 @@
 import { preferringSpot, withAlternatives } from "../model/job/alternatives.ts";
-import { joinComponents } from "../model/job/components.ts";
 import { isLatest, type ContainerImage } from "../model/job/container-image.ts";
 import { trimPath } from "../model/data/project-data.ts";
 import { defined, given } from "../model/defined.ts";
@@ -23,6 +22,7 @@ import { NO_TIME_LIMIT } from "./schema/schema-parts.ts";
 import { keptSecrets } from "./secrets.ts";
 import { expectsGpuNumbers, toolkitOf } from "./to-toolkit.ts";
 import { toBucket, toVolumes } from "./volumes/volumes.ts";
+import { joinComponents } from "../model/job/component-specs.ts";
 
 export const EXPORT_EVERY_DEFAULT = "1h";
 

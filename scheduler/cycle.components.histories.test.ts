@@ -1,6 +1,5 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { joinComponents } from "../model/job/components.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import { canonicalState } from "../state/digest.ts";
 import { recordsOf, restoreState } from "../state/records.ts";
@@ -9,6 +8,7 @@ import { bringUp, drawCommands, histories } from "../state/testing/history.fixtu
 import { checkInvariants } from "../state/testing/invariants.ts";
 import { cycle } from "./cycle.ts";
 import { guessNextNodes } from "./prefetch/next-nodes.ts";
+import { joinComponents } from "../model/job/component-specs.ts";
 
 const pick = fc.nat({ max: 999 });
 const jobs = fc.array(fc.array(fc.tuple(pick, pick, pick), { minLength: 2, maxLength: 3 }), {

@@ -1,9 +1,10 @@
-import { isSidecar, mainId, nameComponent, sidecarId, splitComponents } from "../model/job/components.ts";
+import { isSidecar, mainId, nameComponent, sidecarId } from "../model/job/components.ts";
 import { jobId } from "../model/ids.ts";
 import { isLive, UNTRIED, type JobRecord, type JobSummary } from "../model/job/job.ts";
 import { findLastRun, hasLeftFiles } from "../model/job/last-run.ts";
 import { isReady } from "../model/job/server.ts";
 import type { PlanView } from "./planning/what-if.ts";
+import { splitComponents } from "../model/job/component-specs.ts";
 
 type View = Pick<PlanView, "jobs">;
 

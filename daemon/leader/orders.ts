@@ -1,6 +1,5 @@
 import { mayReleaseEarly } from "../../state/early-release.ts";
 import { listLiveRecords } from "../../state/components.ts";
-import { splitComponents } from "../../model/job/components.ts";
 import { isOnSharedStorage, lastDeclaredAt } from "../../model/job/declared-saves.ts";
 import type { Attempt, JobRecord, JobState, Part, PartProgress } from "../../model/job/job.ts";
 import { activeAttempt } from "../../model/job/job.ts";
@@ -19,6 +18,7 @@ import { STOP_GRACE_MS } from "./timing.ts";
 import { withPoolEnvironment } from "../../model/pool/job-settings.ts";
 import { findNodeSettings } from "../../model/pool/node-settings.ts";
 import { locatedSpec } from "../../state/artifacts/holders.ts";
+import { splitComponents } from "../../model/job/component-specs.ts";
 
 type Terminating = Extract<JobState, { readonly kind: "terminating" }>;
 

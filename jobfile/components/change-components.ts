@@ -1,7 +1,6 @@
 import type { Fault } from "../../model/fault.ts";
 import { componentPath, splitComponentPath } from "../../model/job/component-path.ts";
-import { separateComponents } from "../../model/job/component-specs.ts";
-import { joinComponents } from "../../model/job/components.ts";
+import { separateComponents, joinComponents } from "../../model/job/component-specs.ts";
 import type { JobSpec } from "../../model/job/job.ts";
 import { toShortPath } from "../../model/job/long-names.ts";
 import { needsSubmit } from "../change-rules.ts";

@@ -1,7 +1,44 @@
-// A job with components before it is queued, when its sidecars have no records yet.
+// Converts between the one spec of a job with components and the specs of its components.
+import type { z } from "zod";
+import { defined } from "../defined.ts";
+import type { JobId } from "../ids.ts";
+import { PROPERTY_ROWS } from "./job-properties.ts";
 import { componentProperties } from "./job-spec.ts";
-import { joinComponents } from "./components.ts";
 import type { JobSpec } from "./job.ts";
+
+type OwnProperties = z.infer<typeof componentProperties>;
+
+const OWN: readonly string[] = Object.keys(componentProperties.shape);
+
+const NOT_INHERITED = new Set([
+  ...OWN,
+  ...PROPERTY_ROWS.flatMap(([name, row]) => (row.mainOnly ? name : [])),
+]);
+
+/**
+ * One spec for a job with components, from a whole spec for each of them, by name and in the order of the file. These may differ
+ * only in `componentProperties`. Throws if all are servers.
+ */
+export function joinComponents(components: ReadonlyMap<string, JobSpec>): JobSpec {
+  const [name, main] = components.entries().find(([, spec]) => spec.ready === undefined) ?? [];
+  if (name === undefined || main === undefined) throw new Error("a job is checked, and has only servers");
+  const sidecars = [...components].flatMap(([other, spec]) =>
+    other === name ? [] : { ...pickOwn(spec), name: other },
+  );
+  return { ...main, component: { name }, sidecars };
+}
+
+/** The spec of each component as its nodes run it, the main one first. A plain job is its only component. */
+export function splitComponents(whole: JobSpec, id: JobId): readonly [JobSpec, ...JobSpec[]] {
+  const { sidecars, ...main } = whole;
+  if (sidecars === undefined) return [whole];
+  const inherited = Object.fromEntries(Object.entries(main).filter(([name]) => !NOT_INHERITED.has(name)));
+  const others = sidecars.map(({ name, ...own }, nth) => {
+    const sharesPool = [main, ...sidecars.slice(0, nth)].some(({ pool }) => pool === own.pool) || undefined;
+    return { ...inherited, ...own, component: defined({ name, main: id, sharesPool }) } as JobSpec;
+  });
+  return [main, ...others];
+}
 
 /** The reverse of `joinComponents`: a whole spec for each component, the main one first. A plain job is its only component. */
 export function separateComponents(whole: JobSpec): readonly JobSpec[] {
@@ -31,4 +68,8 @@ export function withSubmitterFacts(spec: JobSpec, facts: Partial<JobSpec> = {}):
 
 export function hasOwnEnvironment({ container, setup }: Pick<JobSpec, "container" | "setup">): boolean {
   return container !== undefined || setup !== undefined;
+}
+
+function pickOwn(spec: JobSpec): OwnProperties {
+  return Object.fromEntries(Object.entries(spec).filter(([name]) => OWN.includes(name))) as OwnProperties;
 }

@@ -7,7 +7,6 @@ import { isOutOfReach, listRivalPrograms } from "../../launch/append-arguments.t
 import { isFrozen } from "../../migration/frozen.ts";
 import type { Fault } from "../../model/fault.ts";
 import { jobId } from "../../model/ids.ts";
-import { splitComponents } from "../../model/job/components.ts";
 import { describeCommand } from "../../model/job/describe-command.ts";
 import { runsInPlace } from "../../model/job/in-place.ts";
 import { hasInput, INPUT_TOO_EARLY } from "../../model/job/job-input.ts";
@@ -30,6 +29,7 @@ import { inputFaults, inputInPlaceFaults, inputSaveFaults, type Input, type Sour
 import { separateSaveFaults } from "./sharing.ts";
 import { awaitedServerFaults, ownServerFaults } from "./server-faults.ts";
 import { listForeign, thingsOf } from "./workspaces.ts";
+import { splitComponents } from "../../model/job/component-specs.ts";
 
 /** A job in its final form, with all that the rules may read. */
 export interface Review {

@@ -28,11 +28,12 @@ import type { StateView } from "../../state/state-view.ts";
 import type { Traits, FreeCapacity } from "../../state/planning/free-capacity.ts";
 import { Visibility } from "../../state/visibility.ts";
 import { count, describeShape, describeDemand } from "./demand.ts";
-import { listComponents, splitComponents } from "../../model/job/components.ts";
+import { listComponents } from "../../model/job/components.ts";
 import { sortHardestFirst } from "../placement/components.ts";
 import { packComponents } from "../placement/packing.ts";
 import { jobId, type PoolId } from "../../model/ids.ts";
 import { pool as inPool } from "../placement/filters/pool.ts";
+import { splitComponents } from "../../model/job/component-specs.ts";
 
 /** A fault names at most this many pools; the rest are left out. */
 const POOLS_LISTED_MAX = 10;

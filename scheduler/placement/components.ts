@@ -1,6 +1,6 @@
 import { defined } from "../../model/defined.ts";
 import { jobId } from "../../model/ids.ts";
-import { isSidecar, splitComponents } from "../../model/job/components.ts";
+import { isSidecar } from "../../model/job/components.ts";
 import { dropReservation } from "../../model/job/job-reservation.ts";
 import type { JobRecord, JobSpec, ReservedPart } from "../../model/job/job.ts";
 import { gpusNeeded } from "../../model/queueing/need.ts";
@@ -12,6 +12,7 @@ import { firstObjection } from "./filters.ts";
 import { findPlacement, placeInReservation, placeOn, type PlacedParts, type Placement } from "./gang.ts";
 import { packComponents } from "./packing.ts";
 import { LEVELS } from "../../model/node/node-label.ts";
+import { splitComponents } from "../../model/job/component-specs.ts";
 
 type View = Pick<PlanView, "liveJob">;
 type MayTake = (spec: JobSpec, gpus: number) => boolean;

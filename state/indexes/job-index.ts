@@ -21,8 +21,9 @@ import { preemptionCostOf, type PreemptionCost } from "../planning/preemption-co
 import { SavingIndex } from "./saving-index.ts";
 import { listTightNodes, nameDiskShortages } from "../../model/job/disk-shortage.ts";
 import { hasMissedStart } from "../../model/job/vain-preemptions.ts";
-import { isSidecar, splitComponents } from "../../model/job/components.ts";
+import { isSidecar } from "../../model/job/components.ts";
 import { isPrepared } from "../components.ts";
+import { splitComponents } from "../../model/job/component-specs.ts";
 
 const { default: BTree } = sortedBTree;
 

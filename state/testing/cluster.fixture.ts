@@ -25,7 +25,7 @@ import { checkInvariants } from "./invariants.ts";
 import { recordsOf } from "../records.ts";
 import { createState, type State } from "../state.ts";
 import { gpusFor, freeCapacityOf } from "../planning/free-capacity.ts";
-import { joinComponents } from "../../model/job/components.ts";
+import { joinComponents } from "../../model/job/component-specs.ts";
 
 /** The properties of a machine that a test cares about; defaults fill in the rest. */
 export interface TestMachine {

@@ -26,7 +26,7 @@ export function addLayoutCommand(group: Command, bind: Bind): void {
     const parsed = parseJobFile(await readJobFile(cli, fileOf(options, words)));
     if (parsed.kind === "faults") return printFaults(cli, options, { faults: parsed.faults });
     const { specBy } = await import("../../../model/job/alternatives.ts");
-    const { splitComponents } = await import("../../../model/job/components.ts");
+    const { splitComponents } = await import("../../../model/job/component-specs.ts");
     const processes = splitComponents(resolve(runnablePartOf(parsed.job)), jobId(1)).flatMap((preferred) => {
       const nodes = given ?? nodesFor(preferred);
       const fitting = preferred.alternatives?.findIndex(({ nodeCount }) => nodeCount <= nodes.length);

@@ -20,8 +20,9 @@ import {
 import { catalogue } from "../../../state/artifacts/catalogue.ts";
 import { dueCopies } from "../../../state/artifacts/plan.ts";
 import { findFreedDisks } from "../../../state/apply/disk-shortages.ts";
-import { isSidecar, joinComponents } from "../../../model/job/components.ts";
+import { isSidecar } from "../../../model/job/components.ts";
 import { listLiveRecords } from "../../../state/components.ts";
+import { joinComponents } from "../../../model/job/component-specs.ts";
 
 export const POOL = poolId("gpus");
 const EPOCH_MS = 1_700_000_000_000;
