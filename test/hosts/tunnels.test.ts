@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { TestMesh } from "../harness/test-mesh.ts";
 import { SYSTEM_PYTHON } from "../machine.ts";
 import { Hosts } from "./hosts.ts";
+import { sendSignal } from "../../daemon/executor/processes/processes.ts";
 
 const PORT = 7480;
 
@@ -30,6 +31,7 @@ describe("a server in a job on another host", () => {
   });
   afterAll(async () => {
     await mesh?.stop();
+    for (const pid of hosts?.processes() ?? []) sendSignal(pid, "SIGKILL");
     hosts?.remove();
   });
 
