@@ -25,6 +25,7 @@ import type { Pausable } from "./text/pausable.ts";
 import { resolve } from "./resolve.ts";
 import { toolkitOf } from "./to-toolkit.ts";
 import { TOOLKIT_NAMES } from "./toolkit-names.ts";
+import { withPinnedSource } from "../model/data/data-set.ts";
 
 export interface SpecChange {
   /** `PROPERTY=VALUE`, as after `--set`. */
@@ -201,7 +202,10 @@ function withAttachments(next: JobSpec, old: JobSpec, { set }: SpecChange): JobS
     // The variables that sbatch has exported are secrets.
     secrets: old.secrets?.filter(({ name }) => !replaced.has(name)),
     data: next.data?.map((one) => {
-      const known = old.data?.find(({ name, upload }) => name === one.name && upload === one.upload);
+      if (one.from !== undefined) return withPinnedSource(one, old.data ?? []);
+      const known = old.data?.find(
+        ({ name, upload, from }) => name === one.name && upload === one.upload && from === undefined,
+      );
       return defined({ ...known, ...one, path: one.path });
     }),
     export: old.export && { ...old.export, merge: next.shared === true },

@@ -15,6 +15,7 @@ import { documentView } from "./text/document-view.ts";
 import type { DocumentView, Report } from "./text/document-view.ts";
 import { LAUNCHER_NAMES } from "./schema/toolkit-schema.ts";
 import { TOOLKIT_NAMES } from "./toolkit-names.ts";
+import { HUB_SCHEME } from "../model/data/hub.ts";
 
 /**
  * The rules that involve several properties. They read a job even if its types are wrong.
@@ -288,6 +289,12 @@ function uniqueNames(job: DocumentView, report: Report): void {
     const [name, path] = [entry?.text("name"), entry?.text("path")];
     once(places, dataVariable(name ?? ""), name, `data[${index}].name`, report);
     once(places, path ?? "", path, `data[${index}].path`, report);
+    const from = entry?.text("from");
+    if (from !== undefined && entry?.has("upload"))
+      report(`data[${index}].upload`, "both from and upload", "only one of them");
+    for (const patterns of ["include", "exclude"])
+      if (entry?.has(patterns) && !from?.startsWith(HUB_SCHEME))
+        report(`data[${index}].${patterns}`, "patterns", `only with from: ${HUB_SCHEME}ORG/NAME`);
   }
   const variables = new Map<string, string>();
   for (const name of ["env", "secrets"]) {

@@ -117,8 +117,8 @@ function foldersOf({ inputDirectories = [], outputDirectories = [], data }: JobF
     outputDirectories: outputDirectories.map(({ id, pathPrefix, pathSuffix = "", createNew }) =>
       defined({ id, pathPrefix, pathSuffix, createNew: createNew === false ? (false as const) : undefined }),
     ),
-    data: data?.map(({ name, path, upload }) =>
-      defined({ name, path: given(path, trimPath), upload: upload || undefined }),
+    data: data?.map(({ path, upload, ...others }) =>
+      defined({ ...others, path: given(path, trimPath), upload: upload || undefined }),
     ),
   };
 }

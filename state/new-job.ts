@@ -1,7 +1,7 @@
 import type { SubmitJob } from "../model/command.ts";
 import { onFileServers } from "../model/data/file-server.ts";
 import { UNTRIED, type JobRecord, type JobSpec, type Submission, type Wait } from "../model/job/job.ts";
-import { findDataSet } from "../model/data/data-set.ts";
+import { findDataSet, isNamed } from "../model/data/data-set.ts";
 import { confineByName } from "../model/users/confinement-by-name.ts";
 import { nextJob } from "./numbering.ts";
 import type { StateView } from "./state-view.ts";
@@ -24,7 +24,7 @@ export function withVersions({ mesh }: Pick<StateView, "mesh">, spec: JobSpec): 
   if (spec.data === undefined) return placed;
   const data = spec.data.map((one) => {
     const found = findDataSet(mesh, one.name, spec.workspace);
-    if (one.upload || found === undefined) return one;
+    if (!isNamed(one) || found === undefined) return one;
     // A rerun comes with the version that the earlier job read.
     if (one.content !== undefined && one.content.id !== found.id) return one;
     const { id, bytes, nodes, tree } = found;

@@ -13,6 +13,7 @@ import {
   resourceName,
   text,
 } from "./schema-parts.ts";
+import { parseHubAddress } from "../../model/data/hub.ts";
 
 /** What a job needs from its nodes besides processes: folders, volumes, a container image, secrets. */
 
@@ -92,6 +93,7 @@ const directoryId = z
 export const inputDirectories = list(record({ id: directoryId, path: absolutePath("the input directory") }));
 
 const DATA_PATH = "a path such as /data or ./images, without .., of at most 1024 characters";
+const DATA_SOURCE = "hf://ORG/MODEL[@REVISION], hf://datasets/ORG/NAME[@REVISION] or job://JOB/FOLDER";
 export const dataSets = list(
   record({
     name: resourceName("a data set"),
@@ -108,6 +110,20 @@ export const dataSets = list(
       .describe(
         "If true, `path` is the relative path of a folder or file on your machine. It is uploaded with the job, and used instead of a stored data set.",
       )
+      .optional(),
+    from: z
+      .string(DATA_SOURCE)
+      .max(1_024, DATA_SOURCE)
+      .refine((from) => /^job:\/\/./.test(from) || parseHubAddress(from) !== undefined, DATA_SOURCE)
+      .describe(
+        "The source of the files, instead of a stored data set: `hf://ORG/MODEL[@REVISION]` or `hf://datasets/ORG/NAME[@REVISION]` on the Hugging Face hub, or `job://JOB/FOLDER` for a folder of another job.",
+      )
+      .optional(),
+    include: list(filledText("a pattern such as *.safetensors"))
+      .describe("For `hf://`: only the files that match one of these patterns. Default: all files.")
+      .optional(),
+    exclude: list(filledText("a pattern such as original/*"))
+      .describe("For `hf://`: leaves out the files that match one of these patterns.")
       .optional(),
   }),
 );

@@ -1,4 +1,5 @@
-import type { Code } from "../job/job.ts";
+import type { Code, JobData } from "../job/job.ts";
+import { defined } from "../defined.ts";
 
 /** A folder that users have put into the mesh, for jobs to read. A job gets the version that is there when it is submitted. */
 export interface DataSet extends Code {
@@ -34,6 +35,26 @@ export function findDataSet(
 ): DataSet | undefined {
   const named = mesh?.dataSets?.filter((one) => one.name === name) ?? [];
   return named.find((one) => one.workspace === workspace) ?? named.find((one) => one.workspace === undefined);
+}
+
+/** Whether the job reads a data set that is stored under its name. */
+export function isNamed({ upload, from }: JobData): boolean {
+  return upload === undefined && from === undefined;
+}
+
+/** Whether both have a source, and take the same files from it. */
+export function hasSameSource(one: JobData, other: JobData): boolean {
+  return one.from !== undefined && describeSource(one) === describeSource(other);
+}
+
+function describeSource({ from, include = [], exclude = [] }: JobData): string {
+  return JSON.stringify([from, include, exclude]);
+}
+
+/** The entry with the version that one of `pinned` has of its source. */
+export function withPinnedSource(one: JobData, pinned: readonly JobData[]): JobData {
+  const { hub, content, isPrivate, isFile } = pinned.find((other) => hasSameSource(one, other)) ?? {};
+  return { ...one, ...defined({ hub, content, isPrivate, isFile }) };
 }
 
 /** The variable that tells a job where a data set is. */

@@ -1,4 +1,5 @@
 import type { JobData, JobSpec } from "../job/job.ts";
+import { isNamed, withPinnedSource } from "./data-set.ts";
 
 /** A data set at a relative path, in the job's working directory. */
 export type ProjectData = JobData & { readonly path: string };
@@ -12,13 +13,11 @@ export function trimPath(path: string): string {
   return path.replace(/^\.\/(?=[^/])/, "").replace(/(?<=[^/])\/$/, "");
 }
 
-/** Gives each data set with `upload` the content that the submitter has stored for its path. */
-export function withUploadedData(
-  spec: JobSpec,
-  uploads: readonly Pick<JobData, "path" | "content" | "isFile">[] = [],
-): JobSpec {
+/** Gives each data set with `upload` the content that the submitter has stored for its path, and each source its pinned version. */
+export function withUploadedData(spec: JobSpec, uploads: readonly JobData[] = []): JobSpec {
   if (spec.data === undefined) return spec;
   const data = spec.data.map((one): JobData => {
+    if (one.from !== undefined) return withPinnedSource(one, uploads);
     const { content, isFile } = (one.upload && uploads.find(({ path }) => path === one.path)) ?? {};
     return content === undefined ? one : { ...one, content, isPrivate: true, ...(isFile && { isFile }) };
   });
@@ -27,7 +26,7 @@ export function withUploadedData(
 
 /** The job without the mesh's named data sets. All its other contents came with it, and stay as long as its code. */
 export function withoutNamedData(spec: Partial<JobSpec>): Partial<JobSpec> {
-  return { ...spec, data: spec.data?.filter(({ upload }) => upload) ?? [] };
+  return { ...spec, data: spec.data?.filter((one) => !isNamed(one)) ?? [] };
 }
 
 /** Whether the data set takes the place of this relative path. */

@@ -178,6 +178,10 @@ const jobData: z.ZodType<JobData> = z.object({
   path: text.exactOptional(),
   upload: z.literal(true).exactOptional(),
   isFile: z.literal(true).exactOptional(),
+  from: text.exactOptional(),
+  include: z.array(text).readonly().exactOptional(),
+  exclude: z.array(text).readonly().exactOptional(),
+  hub: z.object({ endpoint: text, commit: text, key: text, files: z.int(), bytes: z.int() }).exactOptional(),
   content: code.exactOptional(),
   isPrivate: z.literal(true).exactOptional(),
 });

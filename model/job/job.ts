@@ -24,6 +24,7 @@ import type { PropertyWith } from "./job-properties.ts";
 import type { ResolvedImage } from "./resolved-image.ts";
 import type { ResumeTest } from "./resume-test.ts";
 import type { VainPreemptions } from "./vain-preemptions.ts";
+import type { HubSnapshot } from "../data/hub.ts";
 
 /** Batch AI's scheduling priorities, from first to last. */
 export const PRIORITIES = ["high", "normal", "low"] as const;
@@ -249,7 +250,14 @@ export interface JobData {
   readonly upload?: true;
   /** The upload is a single file, which `content` has under the last name of `path`. */
   readonly isFile?: true;
-  /** The version that the mesh had at submit; absent until then. */
+  /** It comes from `hf://…` or `job://…`, and has its name only in this job. */
+  readonly from?: string;
+  /** Patterns that choose among the files of a repository of the hub. */
+  readonly include?: readonly string[];
+  readonly exclude?: readonly string[];
+  /** The revision of an `hf://` source, which the submit has pinned. */
+  readonly hub?: HubSnapshot;
+  /** The version that the mesh had at submit; absent until then, and for `hub` until it is downloaded. */
   readonly content?: Code;
   /** It belongs to a workspace or job, so nodes close their copy to other jobs. */
   readonly isPrivate?: true;

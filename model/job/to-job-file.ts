@@ -63,7 +63,16 @@ const TRANSLATIONS: {
   nodeNames: ({ only, except }) => ({ nodelist: only, excludeNodes: except }),
   workingDirectory: (workdir) => ({ workdir }),
   sharedWorkingDirectory: (sharedWorkingDirectory, { shared }) => (shared ? {} : { sharedWorkingDirectory }),
-  data: (sets) => ({ data: sets.map(({ name, path, upload }) => ({ name, path, upload })) }),
+  data: (sets) => ({
+    data: sets.map(({ name, path, upload, from, include, exclude }) => ({
+      name,
+      path,
+      upload,
+      from,
+      include,
+      exclude,
+    })),
+  }),
   outputDirectories: (all) => ({
     outputDirectories: all.map((one) => ({ ...one, pathSuffix: one.pathSuffix || undefined })),
   }),

@@ -1,4 +1,4 @@
-import { missingDataSets, projectDataFaults } from "../explain/data-sets.ts";
+import { missingDataSets, projectDataFaults, sourceFaults } from "../explain/data-sets.ts";
 import { deadlineFaults } from "../explain/feasibility.ts";
 import { faultsOfFileServers } from "../explain/file-servers.ts";
 import { faultsOfCopies } from "../explain/results.ts";
@@ -87,7 +87,11 @@ export const RULES = {
     ...ofEachComponent(spec, (one) => [...missingSecrets(view, one), ...poolSecretFaults(view, one)]),
     ...stdinFaults(view, spec),
   ],
-  dataSets: ({ view, spec }) => [...missingDataSets(view, spec), ...projectDataFaults(spec)],
+  dataSets: ({ view, spec }) => [
+    ...missingDataSets(view, spec),
+    ...sourceFaults(view, spec),
+    ...projectDataFaults(spec),
+  ],
   fileServers: ({ view, spec }) => faultsOfFileServers(view, spec),
 } satisfies Record<string, (review: Review) => readonly Fault[]>;
 

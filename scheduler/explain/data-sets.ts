@@ -3,6 +3,8 @@ import type { JobData, JobSpec } from "../../model/job/job.ts";
 import type { StateView } from "../../state/state-view.ts";
 import { covers, isInProject } from "../../model/data/project-data.ts";
 import { shellWord } from "../../model/text/shell-word.ts";
+import { isNamed } from "../../model/data/data-set.ts";
+import { isFrozen } from "../../migration/frozen.ts";
 
 /** A fault for each data set of the job that its workspace cannot read. */
 export function missingDataSets(
@@ -11,10 +13,24 @@ export function missingDataSets(
 ): readonly Fault[] {
   const readable = mesh?.dataSets?.filter((one) => (one.workspace ?? workspace) === workspace);
   const known = [...new Set(readable?.map(({ name }) => name))];
-  return data.flatMap(({ name, upload }, index) => {
-    if (upload || known.includes(name)) return [];
+  return data.flatMap((one, index) => {
+    const { name } = one;
+    if (!isNamed(one) || known.includes(name)) return [];
     const allowed = `${known.length === 0 ? "" : `one of ${known.join(", ")}, or `}a data set that you upload first: gpumesh data put ${name} FOLDER; for a folder or file of your project, give --data ./${name}`;
     return [{ path: `data[${index}].name`, found: `no data set ${name}`, allowed }];
+  });
+}
+
+/** A fault for each source that the job cannot read. */
+export function sourceFaults({ mesh }: Pick<StateView, "mesh">, { data = [] }: JobSpec): readonly Fault[] {
+  return data.flatMap(({ from, hub, content }, index) => {
+    if (from === undefined) return [];
+    const fault = (allowed: string) => [{ path: `data[${index}].from`, found: from, allowed }];
+    if (mesh !== null && isFrozen(mesh))
+      return fault("only once all nodes are upgraded: gpumesh mesh upgrade");
+    return (hub ?? content) === undefined
+      ? fault("a source that the job had when it was submitted; submit a new job")
+      : [];
   });
 }
 

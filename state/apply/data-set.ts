@@ -1,5 +1,5 @@
 import type { ApplyResult } from "../../model/command.ts";
-import { findDataSet, type DataSet, type SetDataSet } from "../../model/data/data-set.ts";
+import { findDataSet, type DataSet, type SetDataSet, isNamed } from "../../model/data/data-set.ts";
 import { countIndexes } from "../../model/index-set.ts";
 import { isLive, type JobSpec } from "../../model/job/job.ts";
 import type { JobId } from "../../model/ids.ts";
@@ -46,7 +46,7 @@ export function setDataSet(
 export function readersOfData(view: StateView): ReadonlyMap<DataSet, readonly JobId[]> {
   const readers = new Map(view.mesh?.dataSets?.map((one): [DataSet, JobId[]] => [one, []]));
   for (const [id, { data = [], workspace }] of specsInUse(view))
-    for (const name of new Set(data.filter((one) => !one.upload).map((one) => one.name))) {
+    for (const name of new Set(data.filter(isNamed).map((one) => one.name))) {
       const dataSet = findDataSet(view.mesh, name, workspace);
       if (dataSet !== undefined) readers.get(dataSet)?.push(id);
     }

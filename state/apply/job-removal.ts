@@ -13,6 +13,7 @@ import type { StateView } from "../state-view.ts";
 import { isOver } from "../sweep-outcome.ts";
 import type { State } from "../state.ts";
 import { listRecords, whyNotWhole } from "../components.ts";
+import { withoutNamedData } from "../../model/data/project-data.ts";
 
 /**
  * Removes what only the files and the details of ended jobs needed. Their numbers, names and outcomes stay, and what
@@ -81,10 +82,8 @@ function remove(state: State, id: JobId, removed: Removal): void {
 
 function findRetainedUploads(view: StateView, job: JobSummary, now: number): NonNullable<Removal["uploads"]> {
   if (retainedUntil(view, job) <= now) return [];
-  const { data = [] } = job.spec;
-  return data.flatMap(({ name, upload, content }) =>
-    upload && content ? [{ ...located(view, content), name }] : [],
-  );
+  const { data = [] } = withoutNamedData(job.spec);
+  return data.flatMap(({ name, content }) => (content ? [{ ...located(view, content), name }] : []));
 }
 
 function addToDay(state: State, job: JobSummary): void {

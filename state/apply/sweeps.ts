@@ -20,6 +20,7 @@ import { whySourceIsBroken } from "./jobs.ts";
 import { updatedSpec } from "../../model/job/job-change.ts";
 import { confinementByName } from "../../model/users/confinement-by-name.ts";
 import { pinBestTrials } from "../sweep-outcome.ts";
+import { isNamed } from "../../model/data/data-set.ts";
 
 /** The same request id always names the same sweep. */
 export function submitSweep(state: State, command: SubmitSweep): ApplyResult {
@@ -112,7 +113,7 @@ function withSources(state: State, asked: JobSpec, sweep: Sweep, at: number): Jo
 function withPinnedData(spec: JobSpec, { data: pinned }: Sweep): JobSpec {
   if (pinned === undefined || spec.data === undefined) return spec;
   const data = spec.data.map((use) => {
-    if (use.upload) return use;
+    if (!isNamed(use)) return use;
     const { content, isPrivate } = pinned.find(({ name }) => name === use.name) ?? {};
     return { ...use, ...defined({ content, isPrivate }) };
   });

@@ -139,7 +139,7 @@ export const JOB_OPTIONS: readonly JobOption[] = [
   },
   {
     flags: "--data <name[:path]>",
-    help: "read this data set, at the path or in $GPUMESH_DATA_name, or a file or folder such as ./images; may be repeated",
+    help: "read this data set, at the path or in $GPUMESH_DATA_name, or a file or folder such as ./images, hf://ORG/MODEL or job://JOB/FOLDER; may be repeated",
     heading: "Data and results",
     property: "data",
     parse: another,

@@ -9,7 +9,7 @@ import { warnOfKeptCounts } from "../../../jobfile/change-rules.ts";
 import type { ChangedSpec, SpecChange } from "../../../jobfile/change-spec.ts";
 import { changeComponents } from "../../../jobfile/components/change-components.ts";
 import { listChangedVariables, SettingError } from "../../../jobfile/settings.ts";
-import { findDataSet } from "../../../model/data/data-set.ts";
+import { findDataSet, isNamed } from "../../../model/data/data-set.ts";
 import { text } from "../../../jobfile/schema/schema-parts.ts";
 import { adviseResume, formatJobNumber } from "../../../model/job/advised-commands.ts";
 import { specBy } from "../../../model/job/alternatives.ts";
@@ -342,7 +342,7 @@ function whyPrivate(store: Store, { spec, submittedBy }: Earlier, user: Principa
     return `runs in an environment that ${submittedBy} uploaded`;
   const { mesh } = store.view();
   const isPrivate = mesh?.userIsolation === true && isConfined(user);
-  const folder = spec.data?.find(({ upload }) => upload);
+  const folder = spec.data?.find((one) => !isNamed(one) && one.isPrivate);
   const use = (spec.code && "runs code") ?? (spec.items && "has items") ?? (folder && "reads data");
   return isPrivate && use !== undefined ? `${use} that ${submittedBy} uploaded` : null;
 }
@@ -361,7 +361,7 @@ export function whyUnchangeable(
     return "has secrets that may have been given with a higher role than this token's";
   const { mesh } = store.view();
   const replaced = spec.data?.find(
-    ({ name, upload, content }) => !upload && content?.id !== findDataSet(mesh, name, spec.workspace)?.id,
+    (one) => isNamed(one) && one.content?.id !== findDataSet(mesh, one.name, spec.workspace)?.id,
   );
   return replaced ? `reads an earlier version of data set ${replaced.name}` : null;
 }

@@ -18,7 +18,7 @@ export async function attachData(
   if (!uploadedData) return spec;
   const uploads = uploadedData.folders.map(({ path, content, isFile }) => {
     const parsed = jobSpec.shape.code.safeParse(content).data;
-    if (parsed?.tree) return { path, content: parsed, ...(isFile === true && { isFile }) };
+    if (parsed?.tree) return { name: path, path, content: parsed, ...(isFile === true && { isFile }) };
     throw new CallError(
       status.INVALID_ARGUMENT,
       "invalid uploaded_data field: upload each folder with PutTree, and pass its result unchanged",
