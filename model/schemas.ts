@@ -131,6 +131,8 @@ export const nodeFacts = z.object({
   id: name.transform(nodeId),
   /** Where other daemons reach it: `host:port`. */
   address: name,
+  /** Its HTTPS port, on the host of `address`; absent if it has none, or if its daemon does not say. */
+  httpPort: z.int().min(1).max(65_535).exactOptional(),
   /** The interface that carries the advertised address; null when none was found. */
   network: networkInterface.nullable(),
   pool: name.transform(poolId),

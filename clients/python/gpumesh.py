@@ -69,8 +69,8 @@ _LOST_SECONDS = 10
 _PAUSE_SECONDS = 1
 _CONNECT_SECONDS = 5
 _SILENT_SECONDS = 60
-_HOSTS_SECONDS = 300
-_HOSTS_MAX = 5
+_URLS_SECONDS = 300
+_URLS_MAX = 5
 _LAST_MESSAGE = 2
 _LINKS_MAX = 40  # As MAXSYMLINKS in Linux.
 _CHUNK_BYTES = 256 * 1024
@@ -155,7 +155,9 @@ def connect(url: str | None = None, token: str | None = None, ca_file: str | Non
     # The login's token must reach only servers that its own authority has certified.
     if not found["GPUMESH_TOKEN"] and not found["GPUMESH_CA_FILE"]:
         login = _read_login(how)
-        return Mesh(found["GPUMESH_URL"] or login["url"], login["token"], login["caFile"])
+        mesh = Mesh(found["GPUMESH_URL"] or login["url"], login["token"], login["caFile"])
+        mesh._has_login = True
+        return mesh
     if missing:
         raise GpumeshError("unauthenticated", how)
     return Mesh(found["GPUMESH_URL"], found["GPUMESH_TOKEN"], found["GPUMESH_CA_FILE"])
@@ -293,10 +295,10 @@ class Mesh:
         parts = urllib.parse.urlsplit(url)
         if parts.scheme != "https" or not parts.hostname:
             raise ValueError(f"url is {url!r}; it must be like https://10.0.0.4:7481")
-        self._given_host = self._host = parts.hostname
-        self._other_hosts: list[str] = []
-        self._hosts_listed_at = -math.inf
-        self._port = parts.port or 443
+        self._given_url = self._url = url
+        self._other_urls: list[str] = []
+        self._urls_listed_at = -math.inf
+        self._has_login = False
         self._token = token
         self._submitted: set[int] = set()
         ca_file = ca_file and os.path.expanduser(ca_file)
@@ -304,7 +306,8 @@ class Mesh:
         self._arguments = (url, token, ca_file and os.path.abspath(ca_file))
 
     def __reduce__(self):
-        return type(self), self._arguments, {"_submitted": set(self._submitted), "_other_hosts": self._other_hosts}
+        known = {"_submitted": set(self._submitted), "_other_urls": self._other_urls, "_has_login": self._has_login}
+        return type(self), self._arguments, known
 
     def run(
         self,
@@ -738,46 +741,55 @@ class Mesh:
             answer.close()
 
     def _ask(self, method, request, content_type, read):
-        if time.monotonic() - self._hosts_listed_at > _HOSTS_SECONDS:
-            self._other_hosts = _choose_hosts(self._post("ListNodes", {}, "application/json", json.load)["nodes"])
-            self._hosts_listed_at = time.monotonic()
+        if time.monotonic() - self._urls_listed_at > _URLS_SECONDS:
+            self._other_urls = _choose_urls(self._post("ListNodes", {}, "application/json", json.load)["nodes"])
+            self._urls_listed_at = time.monotonic()
         return self._post(method, request, content_type, read)
 
     def _post(self, method, request, content_type, read):
         """Repeats the call while the mesh has no leader or does not answer. `requestId` makes that safe."""
         headers = {"Authorization": "Bearer " + self._token, "Content-Type": content_type}
         body = request if isinstance(request, str) else _to_json(request)
+        usual_url, until = self._url, math.inf
         # The daemon that has answered last gets every other try, because this machine may reach no other.
-        hosts = [host for other in (*self._other_hosts, self._given_host) for host in (self._host, other)]
-        until = math.inf
-        for host in itertools.cycle(hosts):
-            line = http.client.HTTPSConnection(host, self._port, context=self._tls, timeout=_CONNECT_SECONDS)
+        for url in (one for other in self._cycle_urls() for one in (usual_url, other)):
+            parts = urllib.parse.urlsplit(url)
+            line = http.client.HTTPSConnection(parts.hostname, parts.port or 443, context=self._tls, timeout=_CONNECT_SECONDS)
             try:
-                line.connect()
+                line.connect()  # verifies the server, before it gets the token
                 line.sock.settimeout(_SILENT_SECONDS)
                 line.request("POST", "/gpumesh.v1.Api/" + method, body, headers)
                 answer = line.getresponse()
                 if answer.status == 200:
-                    self._host = host
+                    self._url = url
                     return read(answer)
                 error = _refusal(answer)
             except (OSError, http.client.HTTPException) as broken:
-                # Another server may have a lost node's address by now.
-                if isinstance(broken, ssl.SSLCertVerificationError) and host == self._given_host == hosts[0]:
+                # Before any daemon has answered, the URL or the CA file is wrong. Later, a stranger has a lost node's address.
+                if isinstance(broken, ssl.SSLCertVerificationError) and url == usual_url and not self._other_urls:
                     raise
-                error = ConnectionError(f"{host}:{self._port} does not answer: {broken!r}")
+                error = ConnectionError(f"{parts.netloc} does not answer: {broken!r}")
             if isinstance(error, GpumeshError) and error.code != "unavailable":
                 raise error
             until = min(until, time.monotonic() + _RETRY_SECONDS)
-            if time.monotonic() > until and host == hosts[0]:
+            if time.monotonic() > until and url == usual_url:
                 raise error
             time.sleep(_PAUSE_SECONDS)
 
+    def _cycle_urls(self):
+        """Yields the known daemons without end. If all have failed once, the command gpumesh is asked for one more."""
+        urls = [*(url for url in self._other_urls if url != self._url), self._given_url]
+        yield from urls
+        if self._has_login:
+            with contextlib.suppress(GpumeshError):  # The caller reports its own failure.
+                urls.insert(0, _read_login("")["url"])
+        yield from itertools.cycle(urls)
 
-def _choose_hosts(nodes):
-    """The hosts of a few nodes that are not lost. Voters come first, because they tend to stay."""
+
+def _choose_urls(nodes):
+    """The HTTPS ports of a few nodes that are not lost. Voters come first, because they tend to stay."""
     alive = sorted((node for node in nodes if node["state"] != "lost"), key=lambda node: node["raftRole"] != "voter")
-    return [urllib.parse.urlsplit("//" + node["address"]).hostname for node in alive if node["address"]][:_HOSTS_MAX]
+    return [node["httpsUrl"] for node in alive if node.get("httpsUrl")][:_URLS_MAX]
 
 
 def _is_exported(ended):

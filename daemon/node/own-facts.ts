@@ -106,6 +106,7 @@ export class OwnFacts {
     const facts: NodeFacts = {
       id: nodeId(config.name),
       address: config.advertise,
+      ...(config.httpPort !== undefined && { httpPort: config.httpPort }),
       network: interfaceOfAddress(inventory.interfaces, host),
       pool: poolId(config.pool),
       spot: config.spot,

@@ -1574,8 +1574,13 @@ interface Node__Output {
    * Of its CPUs: x64 or arm64. Empty if its daemon does not say.
    */
   'architecture': (string);
+  /**
+   * Its HTTPS port, such as https://10.0.0.4:7481. Absent if it has none, or if its daemon does not say.
+   */
+  'httpsUrl'?: (string);
   '_exactSlotsUsed'?: "exactSlotsUsed";
   '_canMount'?: "canMount";
+  '_httpsUrl'?: "httpsUrl";
 }
 interface Quota__Output {
   'workspace': (string);

@@ -12,6 +12,8 @@ import type { Node } from "../../../proto/gen/gpumesh/v1/Node.ts";
 import type { Member } from "../../mesh/members/directory.ts";
 import { conditionOf, type NodeCondition } from "../../../model/node/node-condition.ts";
 import { Visibility } from "../../../state/visibility.ts";
+import { defined } from "../../../model/defined.ts";
+import { formatHttpsUrl } from "./https-url.ts";
 import { presentSlots, presentSlotsUsed } from "./present-slots.ts";
 import type { ApiContext } from "../api-context.ts";
 import { isSidecar, nameComponent } from "../../../model/job/components.ts";
@@ -51,6 +53,7 @@ export function presentNode(
     reason,
     sinceMs: since,
     address: facts?.address ?? "",
+    ...defined({ httpsUrl: formatHttpsUrl(record) }),
     pool: facts?.pool ?? "",
     spot: facts?.spot ?? false,
     labels: [...(facts?.labels ?? [])],

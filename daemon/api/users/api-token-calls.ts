@@ -18,6 +18,7 @@ import {
   subjectOfToken,
   type Principal,
 } from "../../../model/users/principal.ts";
+import { formatHttpsUrl } from "../nodes/https-url.ts";
 import { nodeNameSchema } from "../../security/ca.ts";
 import { hashSecret, secretMatches, tokenOfRequest } from "../../security/join-token.ts";
 import type { Store } from "../../state-store/store.ts";
@@ -56,11 +57,11 @@ export async function createApiToken(
     throw invalid(`valid_ms is ${validMs}; it must be 0 to ${VALID_MAX_MS} (366 days)`);
   const role = personal ? choosePersonalRole(request, by) : roleNamed(request.role);
   if (role === undefined) throw invalid(`give the token a role, one of: ${USER_ROLES.join(", ")}`);
-  const url = await context.httpUrl();
-  if (url === null)
+  const url = (await context.httpUrl()) ?? findOtherUrl(store);
+  if (url === undefined)
     throw new CallError(
       status.FAILED_PRECONDITION,
-      "API tokens need an HTTPS port, but the leader has none: set up the leader node again with --http-port 7481",
+      "API tokens need an HTTPS port, but no node has one: set up a node again with --http-port 7481",
     );
   const derive = (purpose: string) =>
     tokenOfRequest(authorityKeyOf(store), { user: by.name, requestId: `api token ${purpose}` });
@@ -94,6 +95,15 @@ export async function createApiToken(
   const winner = isLogin ? findLogin() : undefined;
   if (winner === undefined) await resultOf(Promise.resolve(result));
   return reply(winner ?? made);
+}
+
+/** For a leader without an HTTPS port: that of a node which is not lost. */
+function findOtherUrl(store: Store): string | undefined {
+  const nodes = store.view().nodes.values();
+  return nodes
+    .filter(({ state }) => state.kind === "ready")
+    .map(formatHttpsUrl)
+    .find(Boolean);
 }
 
 function nameLoginToken(store: Store, user: Principal): string {

@@ -1,18 +1,32 @@
 // Needs: python
 import { execFile } from "node:child_process";
+import { once } from "node:events";
 import { existsSync, writeFileSync } from "node:fs";
+import { createServer } from "node:https";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { afterAll, assert, beforeAll, expect, it } from "vitest";
+import { afterAll, assert, beforeAll, expect, it, onTestFinished } from "vitest";
+import { portIdentity } from "../../../daemon/installer/port-identity.ts";
+import { cliProgram } from "../../../package/programs.fixture.ts";
 import { makeInstalledLike } from "../../harness/installed-like.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
+
+/** Each daemon has its own HTTPS port, or none. */
+const PORTS: Readonly<Record<string, number>> = { n1: 7481, n2: 7482 };
 
 const run = promisify(execFile);
 let mesh: TestMesh;
 let login: { readonly url: string; readonly token: string };
 
 beforeAll(async () => {
-  mesh = await TestMesh.start({ daemons: 3, slots: 1, beforeStart: makeInstalledLike });
+  mesh = await TestMesh.start({
+    daemons: 3,
+    slots: 1,
+    beforeStart: (daemon) => {
+      makeInstalledLike(daemon);
+      daemon.configure({ httpPort: PORTS[daemon.name] });
+    },
+  });
   login = await mesh.client.createApiToken("nightly", { role: "contributor" });
 });
 afterAll(() => mesh?.stop());
@@ -117,9 +131,17 @@ it("a folder's whole path goes before a deeper file or link of its name", async 
   );
 });
 
-it("a program goes on through another daemon when its own dies for good", async () => {
+it("each node lists its own HTTPS port, if it has one", async () => {
+  const said = await python(
+    "print(*(one.get('httpsUrl', ':none').split(':')[-1] for one in mesh.call('ListNodes')['nodes']))",
+  );
+  expect(said).toBe("7481 7482 none\n");
+});
+
+it("a program goes on through another daemon when its own dies for good, and a stranger there gets no token", async () => {
   await mesh.until(async () => (await mesh.client.status()).voters.length === 3, "three daemons vote");
-  const called = mesh.daemons.find(({ address }) => address.startsWith(`${new URL(login.url).hostname}:`));
+  const { hostname, port } = new URL(login.url);
+  const called = mesh.daemons.find(({ address }) => address.startsWith(`${hostname}:`));
   assert(called);
   const said = python(
     "import pickle",
@@ -132,6 +154,31 @@ it("a program goes on through another daemon when its own dies for good", async 
   );
   await Promise.race([said, mesh.until(() => existsSync(join(mesh.dir, "submitted")), "it has submitted")]);
   await called.killNode();
+  const { privateKeyPem, certificatePem } = await portIdentity(
+    join(mesh.dir, "stranger"),
+    hostname,
+    Date.now(),
+  );
+  const seen = new Set<string>();
+  const stranger = createServer({ key: privateKeyPem, cert: certificatePem }, (_, response) => {
+    seen.add("request");
+    response.end("{}");
+  }).on("connection", () => seen.add("connection"));
+  await once(stranger.listen(Number(port), hostname), "listening");
+  onTestFinished(() => void stranger.close());
   writeFileSync(join(mesh.dir, "killed"), "");
   expect(await said).toBe("succeeded done\n");
+  expect([...seen]).toEqual(["connection"]);
+});
+
+it("with a login, a program finds another daemon although its own was dead from the start", async () => {
+  const command = `#!/bin/sh\nexec '${process.execPath}' '${cliProgram}' "$@"\n`;
+  writeFileSync(join(mesh.dir, "gpumesh"), command, { mode: 0o755 });
+  const said = await python(
+    "del os.environ['GPUMESH_TOKEN'], os.environ['GPUMESH_CA_FILE']",
+    `os.environ.update(GPUMESH_CONTEXT=${JSON.stringify(mesh.contextDir)}, GPUMESH_AGENT='off', HOME=os.getcwd())`,
+    "os.environ['PATH'] = os.getcwd()",
+    "print(len(gpumesh.connect().call('ListNodes')['nodes']))",
+  );
+  expect(said).toBe("3\n");
 });
