@@ -67,6 +67,7 @@ const API_CALLS = {
   ExplainJob: { role: "reader", scope: { jobId: "job" }, dashboard: true },
   GetResumeTest: { role: "reader", scope: { jobId: "job" } },
   PlanJob: { role: "reader", scope: "handler" },
+  ParseFile: { role: "reader", scope: "shared" },
   GetJobSchema: { role: "reader", scope: "shared" },
   GetSweep: { role: "reader", scope: { sweepId: "job" }, dashboard: true },
   ListSweeps: { role: "reader", scope: "handler", dashboard: true },

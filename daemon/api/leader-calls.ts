@@ -9,6 +9,7 @@ import { historyCalls } from "./events/history-calls.ts";
 import { watchMesh } from "./events/watch-mesh.ts";
 import { dryRun } from "./jobs/dry-run.ts";
 import { explainCalls } from "./jobs/explain-calls.ts";
+import { parseFile } from "./jobs/parse-file.ts";
 import { watchJob } from "./jobs/watch-job.ts";
 import { authorizeRequest } from "./middleware/workspace-scope.ts";
 import { findingCalls } from "./nodes/list-findings.ts";
@@ -86,6 +87,7 @@ export const leaderCalls = (decide: Decide, planScaling: PlanScaling, events: Pi
     ...submitCalls,
     ...sweepCalls,
     dryRun,
+    parseFile,
     ...confirmDead,
     ...drainCalls,
     ...joinTokenCalls,

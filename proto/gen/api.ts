@@ -194,6 +194,8 @@ import type { NoteCheckpointRequest as _gpumesh_v1_NoteCheckpointRequest, NoteCh
 import type { OpenExport as _gpumesh_v1_OpenExport, OpenExport__Output as _gpumesh_v1_OpenExport__Output } from './gpumesh/v1/OpenExport.ts';
 import type { OpenLinkReply as _gpumesh_v1_OpenLinkReply, OpenLinkReply__Output as _gpumesh_v1_OpenLinkReply__Output } from './gpumesh/v1/OpenLinkReply.ts';
 import type { OpenLinkRequest as _gpumesh_v1_OpenLinkRequest, OpenLinkRequest__Output as _gpumesh_v1_OpenLinkRequest__Output } from './gpumesh/v1/OpenLinkRequest.ts';
+import type { ParseFileRequest as _gpumesh_v1_ParseFileRequest, ParseFileRequest__Output as _gpumesh_v1_ParseFileRequest__Output } from './gpumesh/v1/ParseFileRequest.ts';
+import type { ParsedFile as _gpumesh_v1_ParsedFile, ParsedFile__Output as _gpumesh_v1_ParsedFile__Output } from './gpumesh/v1/ParsedFile.ts';
 import type { PendingInRotation as _gpumesh_v1_PendingInRotation, PendingInRotation__Output as _gpumesh_v1_PendingInRotation__Output } from './gpumesh/v1/PendingInRotation.ts';
 import type { Person as _gpumesh_v1_Person, Person__Output as _gpumesh_v1_Person__Output } from './gpumesh/v1/Person.ts';
 import type { PinDirectoryReply as _gpumesh_v1_PinDirectoryReply, PinDirectoryReply__Output as _gpumesh_v1_PinDirectoryReply__Output } from './gpumesh/v1/PinDirectoryReply.ts';
@@ -524,6 +526,8 @@ export interface ProtoGrpcType {
       OpenExport: MessageTypeDefinition<_gpumesh_v1_OpenExport, _gpumesh_v1_OpenExport__Output>
       OpenLinkReply: MessageTypeDefinition<_gpumesh_v1_OpenLinkReply, _gpumesh_v1_OpenLinkReply__Output>
       OpenLinkRequest: MessageTypeDefinition<_gpumesh_v1_OpenLinkRequest, _gpumesh_v1_OpenLinkRequest__Output>
+      ParseFileRequest: MessageTypeDefinition<_gpumesh_v1_ParseFileRequest, _gpumesh_v1_ParseFileRequest__Output>
+      ParsedFile: MessageTypeDefinition<_gpumesh_v1_ParsedFile, _gpumesh_v1_ParsedFile__Output>
       PendingInRotation: MessageTypeDefinition<_gpumesh_v1_PendingInRotation, _gpumesh_v1_PendingInRotation__Output>
       Person: MessageTypeDefinition<_gpumesh_v1_Person, _gpumesh_v1_Person__Output>
       PinDirectoryReply: MessageTypeDefinition<_gpumesh_v1_PinDirectoryReply, _gpumesh_v1_PinDirectoryReply__Output>

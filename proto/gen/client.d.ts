@@ -2098,11 +2098,11 @@ interface DataFolder__Output {
    */
   'path': (string);
   /**
-   * From PutTree.
+   * From PutTree, or a tar file from PutContent.
    */
   'content': (Content__Output | null);
   /**
-   * The path is a single file. The tree has it under the path's last name.
+   * The path is a single file. The content has it under the path's last name.
    */
   'isFile'?: (boolean);
   '_isFile'?: "isFile";

@@ -161,6 +161,8 @@ import type { NodeWait as _gpumesh_v1_NodeWait, NodeWait__Output as _gpumesh_v1_
 import type { NotLeader as _gpumesh_v1_NotLeader, NotLeader__Output as _gpumesh_v1_NotLeader__Output } from './gpumesh/v1/NotLeader.ts';
 import type { NoteCheckpointReply as _gpumesh_v1_NoteCheckpointReply, NoteCheckpointReply__Output as _gpumesh_v1_NoteCheckpointReply__Output } from './gpumesh/v1/NoteCheckpointReply.ts';
 import type { NoteCheckpointRequest as _gpumesh_v1_NoteCheckpointRequest, NoteCheckpointRequest__Output as _gpumesh_v1_NoteCheckpointRequest__Output } from './gpumesh/v1/NoteCheckpointRequest.ts';
+import type { ParseFileRequest as _gpumesh_v1_ParseFileRequest, ParseFileRequest__Output as _gpumesh_v1_ParseFileRequest__Output } from './gpumesh/v1/ParseFileRequest.ts';
+import type { ParsedFile as _gpumesh_v1_ParsedFile, ParsedFile__Output as _gpumesh_v1_ParsedFile__Output } from './gpumesh/v1/ParsedFile.ts';
 import type { PartActivity as _gpumesh_v1_PartActivity, PartActivity__Output as _gpumesh_v1_PartActivity__Output } from './gpumesh/v1/PartActivity.ts';
 import type { PartStatus as _gpumesh_v1_PartStatus, PartStatus__Output as _gpumesh_v1_PartStatus__Output } from './gpumesh/v1/PartStatus.ts';
 import type { PeerClient as _gpumesh_v1_PeerClient, PeerDefinition as _gpumesh_v1_PeerDefinition } from './gpumesh/v1/Peer.ts';
@@ -455,6 +457,8 @@ export interface ProtoGrpcType {
       NotLeader: MessageTypeDefinition<_gpumesh_v1_NotLeader, _gpumesh_v1_NotLeader__Output>
       NoteCheckpointReply: MessageTypeDefinition<_gpumesh_v1_NoteCheckpointReply, _gpumesh_v1_NoteCheckpointReply__Output>
       NoteCheckpointRequest: MessageTypeDefinition<_gpumesh_v1_NoteCheckpointRequest, _gpumesh_v1_NoteCheckpointRequest__Output>
+      ParseFileRequest: MessageTypeDefinition<_gpumesh_v1_ParseFileRequest, _gpumesh_v1_ParseFileRequest__Output>
+      ParsedFile: MessageTypeDefinition<_gpumesh_v1_ParsedFile, _gpumesh_v1_ParsedFile__Output>
       PartActivity: MessageTypeDefinition<_gpumesh_v1_PartActivity, _gpumesh_v1_PartActivity__Output>
       PartStatus: MessageTypeDefinition<_gpumesh_v1_PartStatus, _gpumesh_v1_PartStatus__Output>
       Peer: SubtypeConstructor<typeof grpc.Client, _gpumesh_v1_PeerClient> & { service: _gpumesh_v1_PeerDefinition }

@@ -1,4 +1,3 @@
-import { isObject } from "../../../jobfile/merge-patch.ts";
 import type { Cli } from "../../cli.ts";
 
 /** A job file or a sweep file, and the folder of this machine that it has named as its `workdir`. */
@@ -15,20 +14,11 @@ export async function splitLocalFolder(
 ): Promise<FileWithFolder> {
   if (!/\bworkdir["']?\s*:/.test(text)) return { text };
   const { readDocument } = await import("../../../jobfile/text/read-document.ts");
-  const { kindOfFile } = await import("../../../jobfile/text/file-kind.ts");
+  const { splitLocalWorkdir } = await import("../../../jobfile/local-workdir.ts");
   const read = readDocument(text);
-  if (read.kind === "faults" || !isObject(read.value)) return { text };
-  const kind = kindOfFile(read.value);
-  const written = kind === "sweep" ? read.value["job"] : read.value;
-  if (kind === "pool" || !isObject(written)) return { text };
-  const { workdir, ...job } = written;
-  // The parser refuses a URL, and a second working directory.
-  if (typeof workdir !== "string" || /^(?:[/$]|$|\w+:\/\/)/.test(workdir) || "workingDirectory" in job)
-    return { text };
-  return {
-    text: JSON.stringify(kind === "sweep" ? { ...read.value, job } : job),
-    workdir: workdir.replace(/^~(?=\/|$)/, () => environment["HOME"] ?? "~"),
-  };
+  const local = read.kind === "document" ? splitLocalWorkdir(read.value) : null;
+  if (local === null) return { text };
+  return { ...local, workdir: local.workdir.replace(/^~(?=\/|$)/, () => environment["HOME"] ?? "~") };
 }
 
 /** The options with the file's folder, unless they name one. */

@@ -59,7 +59,25 @@ describe("a folder that is sent to a node", () => {
     expect(await take(...again)).toEqual([{ wanted: false }, { wanted: false }, { wanted: false }, stored]);
   });
 
+  it("takes the digests of its chunks from a list that was sent as a chunk", async () => {
+    const list = Buffer.concat(["one", "two"].map(digestOf));
+    const id = contentId(list);
+    const digestList = Buffer.from(id, "hex");
+    await take({ input: "digest", digest: digestList }, { input: "data", data: list });
+    const answers = await take({ input: "digestList", digestList }, send("one"), send("two"), complete);
+    expect(answers).toEqual([
+      { wanted: true },
+      { wanted: true },
+      { stored: { id, bytes: 6, nodes: ["n1"] } },
+    ]);
+  });
+
   it.each([
+    [
+      "with digests did not come",
+      [{ input: "digestList", digestList: digestOf("one") } as const],
+      "did not arrive",
+    ],
     ["is damaged", [offer("one"), send("onE")], "corrupted in transit"],
     ["was not asked for", [send("one")], "was not requested"],
     ["did not come", [offer("one"), complete], "1 chunks did not arrive"],

@@ -5,10 +5,11 @@ import type { Code } from "../../../model/job/job.ts";
 import type { Content } from "../../../proto/gen/gpumesh/v1/Content.ts";
 import type { PutContentInput__Output } from "../../../proto/gen/gpumesh/v1/PutContentInput.ts";
 import type { PutContentOutput } from "../../../proto/gen/gpumesh/v1/PutContentOutput.ts";
+import { shareThread } from "../../../runtime/turns.ts";
 import { fetchFromAnyNode } from "../cached-copies.ts";
 import { Receipts } from "../receipts.ts";
 import { makeSecondCopy, type StorageMesh } from "../second-copy.ts";
-import { DIGEST_BYTES, ContentStore, nameOf } from "./content-store.ts";
+import { CHUNKS_MAX, DIGEST_BYTES, ContentStore, digestsIn, nameOf } from "./content-store.ts";
 import { fetchContent, type ContentSources } from "./fetch-content.ts";
 
 /** A node of the same gang asks for a chunk that may still be on its way here. */
@@ -49,7 +50,7 @@ export class BlobStore {
     const freeBytesMin = this.#options.measureFreeBytesMin();
     const known = this.#store.begin();
     try {
-      for await (const { digest, data, complete } of messages) {
+      for await (const { digest, data, complete } of this.#expandLists(messages, receipts)) {
         if (digest) {
           if (digest.length !== DIGEST_BYTES) throw new WrongContent(`a digest has ${digest.length} bytes`);
           digests.push(digest);
@@ -73,6 +74,31 @@ export class BlobStore {
       }
     } finally {
       this.#store.end(known);
+    }
+  }
+
+  /** Replaces each `digestList` by the digests in it. */
+  async *#expandLists(
+    messages: AsyncIterable<PutContentInput__Output>,
+    receipts: Receipts,
+  ): AsyncGenerator<PutContentInput__Output, void> {
+    let count = 0;
+    for await (const message of messages) {
+      const { digestList } = message;
+      if (digestList === undefined) {
+        yield message;
+        continue;
+      }
+      const isSent = digestList.length === DIGEST_BYTES && receipts.has(nameOf(digestList));
+      const list = isSent ? await this.#store.get(digestList) : null;
+      if (list === null) throw new WrongContent("a list of digests did not arrive");
+      count += list.length / DIGEST_BYTES;
+      if (count > CHUNKS_MAX) throw new WrongContent(`the upload has more than ${CHUNKS_MAX} chunks`);
+      for (const digest of digestsIn(list)) {
+        // A digest that is known already costs no I/O, which would let the daemon's other work have a turn.
+        await shareThread();
+        yield { input: "digest", digest };
+      }
     }
   }
 

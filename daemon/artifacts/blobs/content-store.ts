@@ -15,7 +15,7 @@ import { pauseAfterVerifying } from "../verify-rate.ts";
 export const DIGEST_BYTES = 32;
 const FLUSHED_AT_ONCE = 8;
 /** 1 TiB at the usual size of a chunk. */
-const CHUNKS_MAX = 2_097_152;
+export const CHUNKS_MAX = 2_097_152;
 /** Names take memory. Further chunks are checked each time. */
 const SOUND_MAX = 100_000;
 

@@ -104,6 +104,8 @@ import type { NoteCheckpointReply as _gpumesh_v1_NoteCheckpointReply, NoteCheckp
 import type { NoteCheckpointRequest as _gpumesh_v1_NoteCheckpointRequest, NoteCheckpointRequest__Output as _gpumesh_v1_NoteCheckpointRequest__Output } from '../../gpumesh/v1/NoteCheckpointRequest.ts';
 import type { OpenLinkReply as _gpumesh_v1_OpenLinkReply, OpenLinkReply__Output as _gpumesh_v1_OpenLinkReply__Output } from '../../gpumesh/v1/OpenLinkReply.ts';
 import type { OpenLinkRequest as _gpumesh_v1_OpenLinkRequest, OpenLinkRequest__Output as _gpumesh_v1_OpenLinkRequest__Output } from '../../gpumesh/v1/OpenLinkRequest.ts';
+import type { ParseFileRequest as _gpumesh_v1_ParseFileRequest, ParseFileRequest__Output as _gpumesh_v1_ParseFileRequest__Output } from '../../gpumesh/v1/ParseFileRequest.ts';
+import type { ParsedFile as _gpumesh_v1_ParsedFile, ParsedFile__Output as _gpumesh_v1_ParsedFile__Output } from '../../gpumesh/v1/ParsedFile.ts';
 import type { PlanPoolDeletionReply as _gpumesh_v1_PlanPoolDeletionReply, PlanPoolDeletionReply__Output as _gpumesh_v1_PlanPoolDeletionReply__Output } from '../../gpumesh/v1/PlanPoolDeletionReply.ts';
 import type { PlanPoolDeletionRequest as _gpumesh_v1_PlanPoolDeletionRequest, PlanPoolDeletionRequest__Output as _gpumesh_v1_PlanPoolDeletionRequest__Output } from '../../gpumesh/v1/PlanPoolDeletionRequest.ts';
 import type { PlanPoolReply as _gpumesh_v1_PlanPoolReply, PlanPoolReply__Output as _gpumesh_v1_PlanPoolReply__Output } from '../../gpumesh/v1/PlanPoolReply.ts';
@@ -1044,6 +1046,21 @@ export interface ApiClient extends grpc.Client {
   openLink(argument: _gpumesh_v1_OpenLinkRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_OpenLinkReply__Output>): grpc.ClientUnaryCall;
   openLink(argument: _gpumesh_v1_OpenLinkRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_OpenLinkReply__Output>): grpc.ClientUnaryCall;
   openLink(argument: _gpumesh_v1_OpenLinkRequest, callback: grpc.requestCallback<_gpumesh_v1_OpenLinkReply__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * Reads a job file or a sweep file, so that a client without a YAML parser learns which folders it must upload.
+   */
+  ParseFile(argument: _gpumesh_v1_ParseFileRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ParsedFile__Output>): grpc.ClientUnaryCall;
+  ParseFile(argument: _gpumesh_v1_ParseFileRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ParsedFile__Output>): grpc.ClientUnaryCall;
+  ParseFile(argument: _gpumesh_v1_ParseFileRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ParsedFile__Output>): grpc.ClientUnaryCall;
+  ParseFile(argument: _gpumesh_v1_ParseFileRequest, callback: grpc.requestCallback<_gpumesh_v1_ParsedFile__Output>): grpc.ClientUnaryCall;
+  /**
+   * Reads a job file or a sweep file, so that a client without a YAML parser learns which folders it must upload.
+   */
+  parseFile(argument: _gpumesh_v1_ParseFileRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ParsedFile__Output>): grpc.ClientUnaryCall;
+  parseFile(argument: _gpumesh_v1_ParseFileRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ParsedFile__Output>): grpc.ClientUnaryCall;
+  parseFile(argument: _gpumesh_v1_ParseFileRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ParsedFile__Output>): grpc.ClientUnaryCall;
+  parseFile(argument: _gpumesh_v1_ParseFileRequest, callback: grpc.requestCallback<_gpumesh_v1_ParsedFile__Output>): grpc.ClientUnaryCall;
   
   /**
    * Explains what would happen to a job if it were submitted now. Nothing is queued.
@@ -2007,6 +2024,11 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   OpenLink: grpc.handleUnaryCall<_gpumesh_v1_OpenLinkRequest__Output, _gpumesh_v1_OpenLinkReply>;
   
   /**
+   * Reads a job file or a sweep file, so that a client without a YAML parser learns which folders it must upload.
+   */
+  ParseFile: grpc.handleUnaryCall<_gpumesh_v1_ParseFileRequest__Output, _gpumesh_v1_ParsedFile>;
+  
+  /**
    * Explains what would happen to a job if it were submitted now. Nothing is queued.
    */
   PlanJob: grpc.handleUnaryCall<_gpumesh_v1_SubmitJobRequest__Output, _gpumesh_v1_Explanation>;
@@ -2301,6 +2323,7 @@ export interface ApiDefinition extends grpc.ServiceDefinition {
   MoveNode: MethodDefinition<_gpumesh_v1_MoveNodeRequest, _gpumesh_v1_ListNodesReply, _gpumesh_v1_MoveNodeRequest__Output, _gpumesh_v1_ListNodesReply__Output>
   NoteCheckpoint: MethodDefinition<_gpumesh_v1_NoteCheckpointRequest, _gpumesh_v1_NoteCheckpointReply, _gpumesh_v1_NoteCheckpointRequest__Output, _gpumesh_v1_NoteCheckpointReply__Output>
   OpenLink: MethodDefinition<_gpumesh_v1_OpenLinkRequest, _gpumesh_v1_OpenLinkReply, _gpumesh_v1_OpenLinkRequest__Output, _gpumesh_v1_OpenLinkReply__Output>
+  ParseFile: MethodDefinition<_gpumesh_v1_ParseFileRequest, _gpumesh_v1_ParsedFile, _gpumesh_v1_ParseFileRequest__Output, _gpumesh_v1_ParsedFile__Output>
   PlanJob: MethodDefinition<_gpumesh_v1_SubmitJobRequest, _gpumesh_v1_Explanation, _gpumesh_v1_SubmitJobRequest__Output, _gpumesh_v1_Explanation__Output>
   PlanPool: MethodDefinition<_gpumesh_v1_PlanPoolRequest, _gpumesh_v1_PlanPoolReply, _gpumesh_v1_PlanPoolRequest__Output, _gpumesh_v1_PlanPoolReply__Output>
   PlanPoolDeletion: MethodDefinition<_gpumesh_v1_PlanPoolDeletionRequest, _gpumesh_v1_PlanPoolDeletionReply, _gpumesh_v1_PlanPoolDeletionRequest__Output, _gpumesh_v1_PlanPoolDeletionReply__Output>

@@ -8,11 +8,11 @@ export interface DataFolder {
    */
   'path'?: (string);
   /**
-   * From PutTree.
+   * From PutTree, or a tar file from PutContent.
    */
   'content'?: (_gpumesh_v1_Content | null);
   /**
-   * The path is a single file. The tree has it under the path's last name.
+   * The path is a single file. The content has it under the path's last name.
    */
   'isFile'?: (boolean);
   '_isFile'?: "isFile";
@@ -24,11 +24,11 @@ export interface DataFolder__Output {
    */
   'path': (string);
   /**
-   * From PutTree.
+   * From PutTree, or a tar file from PutContent.
    */
   'content': (_gpumesh_v1_Content__Output | null);
   /**
-   * The path is a single file. The tree has it under the path's last name.
+   * The path is a single file. The content has it under the path's last name.
    */
   'isFile'?: (boolean);
   '_isFile'?: "isFile";

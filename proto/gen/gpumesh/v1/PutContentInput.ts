@@ -17,7 +17,12 @@ export interface PutContentInput {
    * All digests and chunks are sent.
    */
   'complete'?: (boolean);
-  'input'?: "digest"|"data"|"complete";
+  /**
+   * Stands for several `digest` messages, so that a large upload fits a request over HTTPS: the SHA-256 of a chunk that
+   * the caller has sent, and that consists of the digests of the next chunks.
+   */
+  'digestList'?: (Buffer | Uint8Array | string);
+  'input'?: "digest"|"data"|"complete"|"digestList";
 }
 
 /**
@@ -36,5 +41,10 @@ export interface PutContentInput__Output {
    * All digests and chunks are sent.
    */
   'complete'?: (boolean);
-  'input'?: "digest"|"data"|"complete";
+  /**
+   * Stands for several `digest` messages, so that a large upload fits a request over HTTPS: the SHA-256 of a chunk that
+   * the caller has sent, and that consists of the digests of the next chunks.
+   */
+  'digestList'?: (Buffer);
+  'input'?: "digest"|"data"|"complete"|"digestList";
 }
