@@ -11,6 +11,7 @@ import { addressVariable, hasPort, serverPort } from "../model/job/server.ts";
 import { checkpointFolder, markOfSidecar } from "./checkpoint-folder.ts";
 import { hostAndPort, hostOf, partAt } from "./gang.ts";
 import { gpuEnvironment, sharingSettings } from "./gpu.ts";
+import { hubVariables } from "./hub.ts";
 import type { CheckpointFolder, LaunchInput, LaunchRefused } from "./launch-input.ts";
 import { CODE_FOLDER_NAME, findFirstJob, hasEmptyFolder, layoutOf } from "./layout.ts";
 import { hasCodeFolder } from "../model/job/code-folder.ts";
@@ -171,6 +172,7 @@ function assemble(
     ...settings,
     ...user,
     ...pythonPath(input, user),
+    ...hubVariables(input, user),
     ...facts,
     ...(Object.fromEntries(both) as Record<string, string>),
     ...places,

@@ -55,6 +55,8 @@ export interface NodePaths {
   readonly dataSets?: string;
   /** The folder with the mount points of private data sets; absent if the node cannot mount. */
   readonly dataMounts?: string;
+  /** The URL at which the node answers for the job's models of the hub; undefined for a job without any. */
+  readonly hubEndpoint?: string | undefined;
   /** A file that tells NCCL how GPUs and network adapters are linked; undefined if the node has none. */
   readonly topologyFile?: string | undefined;
   /** The variables in the node's /etc/nccl.conf. */

@@ -8,6 +8,7 @@ import type { NodeEnvironment } from "./environment.ts";
 import { gpuNumberWords } from "./gpu.ts";
 import type { LaunchInput, LaunchRefused, PartLaunch, TaskLaunch } from "./launch-input.ts";
 import { withHangVariables } from "./hang.ts";
+import { hubWords } from "./hub.ts";
 import { hasEmptyFolder, layoutOf, PREMADE_FOLDER_NAMES, TMP_FOLDER_NAME, tmpFolderName } from "./layout.ts";
 import { isOnLoopback, onItsNetwork, partAt } from "./gang.ts";
 import { exclusionWords, hostFiles, mpirunCommand, rankMark } from "./mpi.ts";
@@ -67,6 +68,7 @@ export function launchPart(given: LaunchInput): LaunchResult {
     hidden: namesOfSecrets(spec),
     activation: [
       ...activationWords(input.spec),
+      ...hubWords(input),
       ...exclusionWords(input.spec),
       ...gpuNumberWords(input),
       ...oldNcclWords(input),

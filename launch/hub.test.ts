@@ -1,0 +1,95 @@
+import { execFileSync } from "node:child_process";
+import { readdirSync, readlinkSync } from "node:fs";
+import { expect, it } from "vitest";
+import type { JobSpec } from "../model/job/job.ts";
+import { makeFileTree } from "../runtime/file-tree.fixture.ts";
+import { launchPart } from "./launch.ts";
+import { launchInput } from "./testing/launch-scenario.ts";
+
+const ENDPOINT = "http://127.1.2.3:299/secret";
+const hub = { endpoint: "https://hub.example", commit: "c".repeat(40), key: "key", files: 1, bytes: 1 };
+const PINNED = "tmp/.hf-hub/models--org--pinned";
+
+/** Returns the variables of a command, for a job with these, and an image with those. */
+function start(
+  root: string,
+  variables: Record<string, string>,
+  spec: Partial<JobSpec> = {},
+  ofImage: Record<string, string> = {},
+) {
+  const environment = Object.entries(variables).map(([name, value]) => ({ name, value }));
+  const data = [{ name: "pinned", from: "hf://org/pinned", hub }];
+  const input = launchInput({
+    toolkit: { kind: "customToolkit", commandLine: "true" },
+    spec: { data, environment, workingDirectory: root, ...spec },
+  });
+  const launch = launchPart({
+    ...input,
+    paths: { ...input.paths, attemptDir: root, home: `${root}/home`, hubEndpoint: ENDPOINT },
+  });
+  if (launch.kind === "refused") throw new Error(launch.reason);
+  const [program = "", ...words] = launch.activation;
+  const output = execFileSync(program, [...words, "/usr/bin/env"], {
+    env: { ...ofImage, ...launch.environment },
+    cwd: root,
+    encoding: "utf8",
+  });
+  return Object.fromEntries(output.split("\n").map((line) => line.split("=", 2))) as Record<string, string>;
+}
+
+it.each([
+  [{}, "home/.cache/huggingface/hub"],
+  [{ XDG_CACHE_HOME: "$HOME/x" }, "home/x/huggingface/hub"],
+  [{ HF_HOME: "~/a b", XDG_CACHE_HOME: "/x" }, "home/a b/hub"],
+  [{ HF_HUB_CACHE: "models", HF_HOME: "/x" }, "models"],
+])("with %j, the job also finds the other repositories in %s, each time", (variables, own) => {
+  const { root } = makeFileTree({
+    [`${PINNED}/refs/main`]: "pinned",
+    [`${own}/models--org--pinned/refs/main`]: "older",
+    [`${own}/models--org--other/refs/main`]: "other",
+    [`${own}/blobs/shared`]: "",
+    [`${own}/.locks/one`]: "",
+  });
+
+  start(root, variables);
+  const cache = start(root, variables)["HF_HUB_CACHE"] ?? "";
+
+  expect(readdirSync(cache)).toEqual([".locks", "models--org--other", "models--org--pinned"]);
+  expect(readlinkSync(`${cache}/models--org--other`)).toBe(`${root}/${own}/models--org--other`);
+  expect(readdirSync(`${root}/${PINNED}`)).toEqual(["refs"]);
+  expect(readdirSync(`${cache}/models--org--other`)).toEqual(["refs"]);
+});
+
+it("in a container, the image's HF_HOME names that cache", () => {
+  const { root } = makeFileTree({
+    [`${PINNED}/refs/main`]: "",
+    "image/hub/models--org--baked/refs/main": "",
+  });
+
+  const found = start(root, {}, { container: { image: "trainer" } }, { HF_HOME: `${root}/image` });
+
+  expect(readdirSync(found["HF_HUB_CACHE"] ?? "")).toContain("models--org--baked");
+});
+
+it("other requests go to the job's own HF_ENDPOINT, or else to the hub of its models", () => {
+  const { root } = makeFileTree({});
+
+  expect(start(root, {})).toMatchObject({
+    HF_ENDPOINT: ENDPOINT,
+    GPUMESH_HF_ENDPOINT: "https://hub.example",
+  });
+  expect(start(root, { HF_ENDPOINT: "https://mirror.example" })).toMatchObject({
+    HF_ENDPOINT: ENDPOINT,
+    GPUMESH_HF_ENDPOINT: "https://mirror.example",
+  });
+});
+
+it.each([
+  [{}, "127.1.2.3", undefined],
+  [{ NO_PROXY: "a", no_proxy: "b" }, "a,127.1.2.3", "b,127.1.2.3"],
+  [{ NO_PROXY: "*", no_proxy: "127.1.2.3" }, "*", "127.1.2.3"],
+])("with %j, no proxy gets the requests to the node", (variables, upper, lower) => {
+  const found = start(makeFileTree({}).root, variables);
+
+  expect([found["NO_PROXY"], found["no_proxy"]]).toEqual([upper, lower]);
+});

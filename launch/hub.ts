@@ -1,0 +1,66 @@
+import { type HubAddress, type HubSnapshot, parseHubAddress } from "../model/data/hub.ts";
+import type { JobData, JobSpec } from "../model/job/job.ts";
+import type { LaunchInput } from "./launch-input.ts";
+import { layoutOf } from "./layout.ts";
+
+// `from_pretrained` finds a job's models in two ways. The attempt has an `HF_HUB_CACHE` of its own, with links to the node's copies.
+// Online, the library also asks which commit `main` is, so `HF_ENDPOINT` names the node. See docs/reference/hub.md.
+
+type Variables = Readonly<Record<string, string>>;
+
+/** It is in TMPDIR, which is deleted with the attempt. The dot saves it from `rm -r $TMPDIR/*`. */
+export const HUB_CACHE_NAME = ".hf-hub";
+/** Names the hub to which the node passes all other requests. */
+export const UPSTREAM_VARIABLE = "GPUMESH_HF_ENDPOINT";
+
+/** The job's models of the hub, in its own order. */
+export function listHubModels({
+  data = [],
+}: Pick<JobSpec, "data">): readonly (HubAddress & HubSnapshot & { readonly data: JobData })[] {
+  return data.flatMap((one) => {
+    const address = parseHubAddress(one.from);
+    return one.hub && address?.type === "model" ? [{ ...address, ...one.hub, data: one }] : [];
+  });
+}
+
+/** They replace the user's variables, whose values stay under other names. */
+export function hubVariables(input: LaunchInput, user: Variables): Variables {
+  const { spec, paths } = input;
+  const [first] = listHubModels(spec);
+  if (first === undefined || paths.hubEndpoint === undefined) return {};
+  return {
+    HF_ENDPOINT: paths.hubEndpoint,
+    HF_HUB_CACHE: `${layoutOf(input).tmp}/${HUB_CACHE_NAME}`,
+    // That store would leave links to this attempt's folder in the repositories of the user's own cache.
+    HF_HUB_DISABLE_SHARED_BLOBS: "1",
+    [UPSTREAM_VARIABLE]: user["HF_ENDPOINT"] || first.endpoint,
+    GPUMESH_HF_HUB_CACHE: user["HF_HUB_CACHE"] ?? (spec.container === undefined ? "" : "$HF_HUB_CACHE"),
+  };
+}
+
+/** The words in front of a command that depend on its own files and variables, which an image may set. */
+export function hubWords({ paths }: LaunchInput): readonly string[] {
+  return paths.hubEndpoint === undefined ? [] : ["/bin/sh", "-c", LINK_OWN_CACHE + AVOID_PROXY, "sh"];
+}
+
+/**
+ * Links the repositories of the cache that the job would have had (huggingface_hub/constants.py). `ln` replaces nothing, so the pinned
+ * models stay. An image without the variable leaves its name.
+ */
+const LINK_OWN_CACHE = `(
+  own=$GPUMESH_HF_HUB_CACHE
+  case $own in '' | '$HF_HUB_CACHE' | "$HF_HUB_CACHE")
+    own=\${HUGGINGFACE_HUB_CACHE:-\${HF_HOME:-\${XDG_CACHE_HOME:-~/.cache}/huggingface}/hub}
+  esac
+  case $own in /*) ;; '~/'*) own=$HOME\${own#?} ;; *) own=$PWD/$own ;; esac
+  [ ! -w "$own/.locks" ] || ln -s "$own/.locks" "$HF_HUB_CACHE/"
+  set -- "$own"/*--*
+  [ ! -e "$1" ] || ln -s "$@" "$HF_HUB_CACHE/"
+) 2>/dev/null
+`;
+
+/** Python prefers the name in lower case, so a new one would hide a later `export NO_PROXY`. */
+const AVOID_PROXY = `gm_host=\${HF_ENDPOINT#*//} && gm_host=\${gm_host%%:*}
+case ,$NO_PROXY, in ',*,' | *",$gm_host,"*) ;; *) export NO_PROXY="\${NO_PROXY:+$NO_PROXY,}$gm_host" ;; esac
+case ,$no_proxy, in ,, | ',*,' | *",$gm_host,"*) ;; *) export no_proxy="$no_proxy,$gm_host" ;; esac
+exec "$@"`;
