@@ -2,6 +2,7 @@ import type { Attempt, JobRecord, Outcome } from "../model/job/job.ts";
 import type { CheckpointChange, CheckpointRecord } from "../model/job/checkpoint.ts";
 import { compareAges, isDeclared, isPassedOver } from "../model/job/declared-saves.ts";
 import { classifySave, NEWEST_KEPT, pickSaves } from "../model/job/saves.ts";
+import { listHeldSaves, withHold } from "./numbered-saves.ts";
 
 const UNUSED_BY_MAX = 20;
 /** A job that cannot load its checkpoint fails within this time. */
@@ -10,10 +11,10 @@ export const LOAD_MS_MAX = 5 * 60_000;
 /**
  * The checkpoints that are kept once this one is replicated, in the order of `JobRecord.steps`: the newest two saves, the last declared
  * and the last finished one, the last one that was not forced, the last one from which the job has resumed well, the last one on which
- * it has failed, that of its resume test, some that it has not used, and the newest weights that were passed over.
+ * it has failed, that of its resume test, the held ones, some that it has not used, and the newest weights that were passed over.
  */
 export function withCheckpoint(
-  job: Pick<JobRecord, "state" | "steps" | "resumeTest">,
+  job: Pick<JobRecord, "state" | "steps" | "resumeTest" | "saveHolds">,
   step: CheckpointRecord,
   alsoKept?: CheckpointRecord,
 ): readonly CheckpointRecord[] {
@@ -30,6 +31,7 @@ export function withCheckpoint(
     all.find(({ name }) => name === alsoKept?.name),
     attempt && all.findLast(isDeclared),
     all.find(({ name }) => name === job.resumeTest?.kept),
+    ...listHeldSaves(all, job.saveHolds),
     unused[0],
     ...unused.slice(-NEWEST_KEPT),
     ...pickSaves(saves, classifySave, "nodes").kept,
@@ -120,6 +122,7 @@ export function withChange(job: JobRecord, change: CheckpointChange): JobRecord 
   if ("endedAt" in state) return null;
   if (change.kind === "adopted")
     return isNewest(job, change.step) ? { ...job, steps: withCheckpoint(job, change.step) } : null;
+  if (change.kind === "hold") return withHold(job, { from: change.from, until: change.until });
   if (change.kind === "replicated") {
     const held = ({ parts, ...step }: CheckpointRecord): CheckpointRecord => ({
       ...step,

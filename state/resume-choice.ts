@@ -22,6 +22,7 @@ import {
 import type { SaversEnd } from "../model/job/savers.ts";
 import { declaresSaveOnNotice } from "../model/job/saves-on-notice.ts";
 import { findSaversEnd } from "./last-preemption.ts";
+import { numberSave } from "./numbered-saves.ts";
 
 /** Why the promised save at SIGTERM does not count. */
 const WHY_UNDECLARED: Record<SaversEnd, string> = {
@@ -97,10 +98,8 @@ function declareLastSnapshot(job: JobRecord, { number, parts }: Attempt): JobRec
   if (last?.snapshot === undefined || last.attempt !== number || isDeclared(last) || mayBeMissing) return job;
   const kind = last.hasNewWeights && isPassedOver(last) ? "quiet" : last.snapshot.kind;
   const snapshot = { ...last.snapshot, kind };
-  return {
-    ...job,
-    steps: withCheckpoint(job, { ...last, snapshot, declaredAt: last.at, declaredBy: "success" }),
-  };
+  const { step, count } = numberSave(job, { ...last, snapshot, declaredAt: last.at, declaredBy: "success" });
+  return { ...job, ...count, steps: withCheckpoint(job, step) };
 }
 
 interface Fallback {

@@ -23,7 +23,7 @@ export function inheritedCheckpoints(view: StateView, { resumes }: JobSpec): Pic
 }
 
 function inherit(checkpoint: CheckpointRecord): CheckpointRecord {
-  const { unusedBy: _, marking: _marking, verdict, ...step } = checkpoint;
+  const { unusedBy: _, marking: _marking, saveNumber: _number, verdict, ...step } = checkpoint;
   return { ...step, attempt: 0, ...(verdict && verdict !== "noSave" && { verdict }) };
 }
 

@@ -45,6 +45,7 @@ export const EVENT_KINDS = [
   "job.running",
   "job.paused",
   "job.resumed",
+  "job.checkpointed",
   "job.hung",
   "job.idle",
   "job.warning",

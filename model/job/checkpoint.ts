@@ -73,6 +73,8 @@ export interface CheckpointRecord {
   readonly onNotice?: true;
   /** Comes with `declaredAt`. */
   readonly declaredBy?: (typeof DECLARATIONS)[number];
+  /** The place of its declared save among those of the job, from 1. Only the state sets it. */
+  readonly saveNumber?: number;
   /** The file of its named mark, relative to the directory. */
   readonly markPath?: string;
   /** The state of the job's marks when it was taken; absent for a job that has never marked. */
@@ -110,6 +112,12 @@ export interface CheckpointRecord {
   readonly unusedBy?: readonly number[];
 }
 
+/** A job keeps its saves from this `saveNumber` on, until that time (Unix ms). */
+export interface SaveHold {
+  readonly from: number;
+  readonly until: number;
+}
+
 /** With `damaged`, no holder has all of the checkpoint from which the attempt should resume. */
 export type CheckpointChange =
   | { readonly kind: "problem" | "damaged"; readonly attempt: number; readonly problem: string }
@@ -125,6 +133,7 @@ export type CheckpointChange =
     }
   /** The stop at this mark (Unix ms) is called off, because the next save may have begun. */
   | { readonly kind: "passed"; readonly attempt: number; readonly markedAt: number; readonly why: string }
+  | ({ readonly kind: "hold" } & SaveHold)
   /** A node has a checkpoint that the state lacks after a restore or a recovery. */
   | { readonly kind: "adopted"; readonly step: CheckpointRecord; readonly ended?: EndedDetails };
 

@@ -10,7 +10,7 @@ import type { jobSpec } from "./job-spec.ts";
 import type { Used } from "./day-sums.ts";
 import type { Removal } from "./removal.ts";
 import type { Volume } from "./volume.ts";
-import type { CheckpointRecord } from "./checkpoint.ts";
+import type { CheckpointRecord, SaveHold } from "./checkpoint.ts";
 import type { JobId, NodeId } from "../ids.ts";
 import type { IndexSet } from "../index-set.ts";
 import type { NetworkSurvey } from "../node/network-survey.ts";
@@ -440,6 +440,9 @@ export interface JobRecord extends Submission {
   /** At most one for each pool and rule. */
   readonly preemptionSums?: readonly PreemptionSum[];
   readonly resumeTest?: ResumeTest;
+  /** The highest `saveNumber` so far; absent for none. */
+  readonly declaredSaves?: number;
+  readonly saveHolds?: readonly SaveHold[];
   /** When (Unix ms) it was last preempted by a smaller job of its owner, and how long it had run by then; absent for never. */
   readonly gaveWay?: { readonly at: number; readonly ranMs: number };
   /**

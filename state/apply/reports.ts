@@ -54,6 +54,7 @@ import { afterRefusalForSpace, withRefusalForSpace } from "./disk-shortages.ts";
 import { inComponent } from "../../model/job/components.ts";
 import { listLiveRecords } from "../components.ts";
 import { startGang } from "./start-gang.ts";
+import { numberSave, withoutExpiredHolds } from "../numbered-saves.ts";
 
 type Running = Extract<JobState, { readonly kind: "running" }>;
 type Report<Kind> = Extract<PartReport, { readonly kind: Kind }>;
@@ -174,10 +175,12 @@ function takeStep(state: State, job: JobSummary, step: CheckpointRecord, at: num
   const { state: current } = job;
   if (!isLive(job) || !("attempt" in current) || current.attempt.number !== step.attempt)
     return stale(`job ${job.id} is not at attempt ${step.attempt}`);
-  const record = withForcedSince(job, step);
+  const { step: record, count } = numberSave(job, withForcedSince(job, step));
+  const held = withoutExpiredHolds(job, at);
   const { checkpointProblem: _, ...next } = {
-    ...job,
-    steps: withCheckpoint(job, record, lastReplicated(state, job, step)),
+    ...held,
+    ...count,
+    steps: withCheckpoint(held, record, lastReplicated(state, job, step)),
   };
   const savedAt = Math.min(step.at, at);
   if (current.kind === "running" && isProgress(step)) moveJob(state, saved(next, current, savedAt));

@@ -18,6 +18,7 @@ import {
   eventOfArray,
   eventOfFailedExport,
   eventOfJob,
+  eventOfSave,
   eventsOfWarnings,
   type Happening,
 } from "./job-events.ts";
@@ -57,9 +58,11 @@ export class EventWatch {
   ): readonly MeshEvent[] {
     const events: MeshEvent[] = [];
     const warnings: (Happening | null)[] = [];
+    const saves: (Happening | null)[] = [];
     this.#formerSidecars.clear();
     for (const key of keys) {
       warnings.push(...this.#warningsAt(view, key));
+      saves.push(this.#saveAt(view, key));
       const happening = this.#happeningAt(view, key, command.at);
       if (happening === null) continue;
       const owner =
@@ -69,12 +72,18 @@ export class EventWatch {
       const whose = owner === undefined ? {} : { workspace: owner };
       events.push({ id: `${command.index}.${events.length}`, at: command.at, ...happening, ...whose });
     }
-    // Warnings come last, and a repeat keeps its place, so that ids are alike on older and on restarted voters.
+    // Warnings and saves come last, and a repeat keeps its place, so that ids are alike on older and on restarted voters.
     const firstPlace = events.length;
-    for (const [nth, warning] of warnings.entries())
-      if (warning !== null)
-        events.push({ id: `${command.index}.${firstPlace + nth}`, at: command.at, ...warning });
+    for (const [nth, later] of [...warnings, ...saves].entries())
+      if (later !== null)
+        events.push({ id: `${command.index}.${firstPlace + nth}`, at: command.at, ...later });
     return events;
+  }
+
+  #saveAt(view: StateView, key: RecordKey): Happening | null {
+    const record = key.startsWith("job/") ? recordAt(view, key) : null;
+    if (record?.kind !== "job") return null;
+    return eventOfSave(this.#known.get(key) as JobSummary | undefined, record.job);
   }
 
   /** Null stands for a repeat: each snapshot clears the problem that a node has reported, and the node reports it again. */

@@ -21,6 +21,8 @@ import type { StateView } from "../state-view.ts";
 import { pauseStatus } from "../pause-status.ts";
 import { describeExportFailure, type JobExport } from "../../model/job/export.ts";
 import { isSidecar, mainId, nameComponent } from "../../model/job/components.ts";
+import { takesSnapshots } from "../../model/job/declared-saves.ts";
+import { listSaves, nameSave } from "../numbered-saves.ts";
 
 /** An event without what its command gives it. */
 export type Happening = Omit<MeshEvent, "id" | "at">;
@@ -70,6 +72,18 @@ export function eventsOfWarnings(
     ...identifyJob(job),
     text: `job ${nameRecord(job)} (${job.spec.name}) has a warning: ${warning}`,
   }));
+}
+
+/** The event for a new declared save; null for none. A job without snapshots has only its marks. */
+export function eventOfSave(before: JobSummary | undefined, job: JobSummary): Happening | null {
+  if (!isLive(before)) return null;
+  const subject = `job ${nameRecord(job)} (${job.spec.name})`;
+  const toEvent = (text: string): Happening => ({ kind: "job.checkpointed", ...identifyJob(job), text });
+  const [save] = listSaves(job.steps ?? [], (before.declaredSaves ?? 0) + 1);
+  if (save !== undefined)
+    return toEvent(`${subject} has saved checkpoint ${save.saveNumber}: ${nameSave(before, save)}`);
+  const isMarked = job.mark !== undefined && job.mark.at !== before.mark?.at;
+  return isMarked && !takesSnapshots(before.spec) ? toEvent(`${subject} has marked a save`) : null;
 }
 
 export function eventOfFailedExport({ jobs }: Pick<StateView, "jobs">, record: JobExport): Happening | null {

@@ -155,6 +155,7 @@ function drawCheckpoint(draw: Draw): Fields<"noteCheckpoint"> {
       change: { kind: pickFrom(["problem", "damaged"] as const, b), attempt, problem: "cut off" },
     };
   if (d % 10 === 2) return { job, change: { kind: "unread", attempt } };
+  if (d % 20 === 3) return { job, change: { kind: "hold", from: 1 + (b % 3), until: at + 60_000 } };
   if (d % 10 === 7) {
     const markedAt = state.liveJob(job)?.mark?.at ?? at;
     return { job, change: { kind: "passed", attempt, markedAt, why: "it has begun another save" } };
