@@ -252,14 +252,14 @@ it.each([
   expect(cluster.state.mesh?.dataSets?.map((set) => located(cluster.state, set).nodes)).toEqual([["a", "c"]]);
 });
 
-it("keeps the code and checkpoint of an ended job for the retention period", () => {
+it("keeps the checkpoint of an ended job for the retention period, and its code beyond that", () => {
   const world = meshOfThree();
   world.runJob(nodeId("a"), [nodeId("a")]);
   const kindsAfter = (ms: number) =>
     [...catalogue(world.cluster.state, world.cluster.now + ms).values()].map(({ kind }) => kind);
   expect([kindsAfter(0), kindsAfter(RETENTION_MS)]).toEqual([
     ["code", "checkpoint", "results", "logs"],
-    ["results", "logs"],
+    ["code", "results", "logs"],
   ]);
 });
 

@@ -16,7 +16,7 @@ import { neededInputs, resultParts } from "../files/results.ts";
 import type { StateView } from "../state-view.ts";
 import { namedNodes } from "./holders.ts";
 import { canHold } from "./placement.ts";
-import { allRetainedUntil, isFinished, lastCheckpoints, retainedUntil } from "./retention.ts";
+import { allRetainedUntil, isFinished, keepsCode, lastCheckpoints, retainedUntil } from "./retention.ts";
 import { withoutNamedData } from "../../model/data/project-data.ts";
 import { nameComponent } from "../../model/job/components.ts";
 
@@ -216,9 +216,14 @@ export function ofArray({ id, spec, cancelled, together }: JobArray): Iterable<A
 export function* ofJob(view: StateView, job: JobSummary, now: number): Generator<Artifact> {
   const { id, spec, steps = [] } = job;
   const hasAll = now < allRetainedUntil(view, job);
-  if (!hasAll && retainedUntil(view, job) <= now) return;
+  const isResumable = hasAll || now < retainedUntil(view, job);
+  if (!isResumable && !keepsCode(view, job, now)) return;
   const isArchived = isTerminal(job.state);
-  for (const upload of ofSpec(id, hasAll ? spec : withoutNamedData(spec))) yield { ...upload, isArchived };
+  // The hub has its files too, so after the job's end they are only a cache.
+  const data = spec.data?.filter(({ hub }) => !(hub && isArchived)) ?? [];
+  for (const upload of ofSpec(id, hasAll ? { ...spec, data } : withoutNamedData(spec)))
+    if (isResumable || upload.kind === "code") yield { ...upload, isArchived };
+  if (!isResumable) return;
   const last = lastCheckpoints(job);
   for (const step of steps.filter((one) => hasAll || last.has(one)).toReversed())
     for (const part of step.parts) {

@@ -278,7 +278,7 @@ it("a rerun keeps its dependencies, and follows the rerun of a job that has not 
   expect(mesh.spec(6)?.after?.map(({ job }) => job)).toEqual([5, 2]);
 });
 
-it("a rerun has the same code and version of its data, until they expire", async () => {
+it("a rerun has the same code, and the same version of its data until that expires", async () => {
   const mesh = await startMesh();
   await mesh.putData("a");
   await mesh.submit("data: [{name: mnist}]\n", { code: content("c") });
@@ -289,8 +289,7 @@ it("a rerun has the same code and version of its data, until they expire", async
   await mesh.putData("b");
   await mesh.rerun(1, RETENTION_MS - 1);
   expect(mesh.spec(4)).toEqual({ ...original, rerunOf: 1 });
-  await expect(mesh.rerun(1, RETENTION_MS)).rejects.toThrow("its code expired");
-  await expect(mesh.rerun(2, RETENTION_MS)).rejects.toThrow("its version of data set mnist expired");
+  await expect(mesh.rerun(1, RETENTION_MS)).rejects.toThrow("its version of data set mnist expired");
 });
 
 it.each([

@@ -116,8 +116,6 @@ itStates("docs/reference/servers.md", [
   `2 to ${COMPONENTS_MAX} components`,
 ]);
 
-itStates("docs/jobs/rerun.md", [`uploaded code for ${days(RETENTION_MS)}`]);
-
 itStates("docs/jobs/interactive.md", [
   `${minutes(CALLER_AWAY_MS_MAX)} after the connection`,
   `after ${minutes(spanOf("--idle", IDLE_DEFAULT))} without input`,
