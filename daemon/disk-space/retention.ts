@@ -10,7 +10,8 @@ import { CODE_FOLDER_NAME, LOGS_FOLDER_NAME, REMOTE_FOLDER_NAME } from "../../la
 import { jobId, type JobId } from "../../model/ids.ts";
 import type { Agent } from "../agent/agent.ts";
 import { jobOfKey } from "../agent/ledger.ts";
-import { TRACES, unpackedMark } from "../agent/output/job-files.ts";
+import { TRACES } from "../agent/output/job-files.ts";
+import { unpackedMark } from "../../model/job/upload-list.ts";
 import { timesFolder } from "../agent/output/output-times.ts";
 import { diskUseOf, removeEmptyFolders, removeFolders } from "./disk-use.ts";
 import type { GateClient, Settled } from "./gate-client.ts";

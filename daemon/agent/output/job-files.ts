@@ -1,3 +1,4 @@
+import { unpackedMark } from "../../../model/job/upload-list.ts";
 import { constants, existsSync } from "node:fs";
 import { basename, join, normalize, relative } from "node:path";
 import {
@@ -60,9 +61,6 @@ export const TRACES = [
 /** The mark of `code` and the list of its entries, which a job that starts empty has too if it inherits files. */
 const CODE_RECORDS = ["code.unpacked", "code.entries", "code.entries.part"];
 const DAEMON_NAMES = [...TRACES, ...CODE_RECORDS, REMOTE_FOLDER_NAME, "volume-logs", "volume-outputs"];
-
-/** Beside the job's copy of a folder: made when the copy was complete. Newer files were written by the job. */
-export const unpackedMark = (folder: string): string => `${folder}.unpacked`;
 
 /** Whether the part uses the first node's copy of the code. That node alone fills, saves, lists and cleans it. */
 export function isCodeLinked(entry: AssignedEntry, attemptDir: string): boolean {

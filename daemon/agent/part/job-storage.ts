@@ -1,7 +1,7 @@
 import type { Code, Items } from "../../../model/job/job.ts";
 import type { JobWarningKind } from "../../../model/job/job-warning.ts";
 import type { MadeResults } from "../../artifacts/results/made-results.ts";
-import type { Upload } from "../../artifacts/results/uploaded-files.ts";
+import type { Upload } from "../../../model/job/upload-list.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import type { Readiness } from "./hooks/hook.ts";
 import type { VolumeMounts } from "./hooks/volumes.ts";

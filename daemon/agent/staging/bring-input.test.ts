@@ -13,7 +13,7 @@ import { PeerServers } from "../../mesh/peer-server.fixture.ts";
 import type { Transfers } from "../../artifacts/streams/transfers.ts";
 import type { JobStorage, WantedInput } from "../part/job-storage.ts";
 import { TREE_CHANGES_NAME } from "../../artifacts/results/find-files.ts";
-import { LIST_UPLOADS } from "../../artifacts/results/uploaded-files.ts";
+import { LIST_UPLOADS } from "../../../model/job/upload-list.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import { cleanUp } from "../part/hooks/clean-up.ts";
 import { trackRestored, trackTree } from "../part/hooks/tree-changes.ts";

@@ -4,7 +4,7 @@ import { pipeline } from "node:stream/promises";
 import { errorMessage } from "../../../runtime/errors.ts";
 import { SerialQueue } from "../../../runtime/serial-queue.ts";
 import { countBatches, OFFSET_BYTES } from "../../../model/job/items.ts";
-import { unpackedMark } from "../output/job-files.ts";
+import { unpackedMark, LIST_UPLOADS, type Upload } from "../../../model/job/upload-list.ts";
 import { READY, type Readiness } from "../part/hooks/hook.ts";
 import type { Batch, WantedBatch } from "../part/job-storage.ts";
 import { toShellList } from "../part/map/item-list.ts";
@@ -12,7 +12,6 @@ import { runAs } from "../../executor/run-as.ts";
 import { fetchFromAnyNode, type OtherNodes } from "../../artifacts/cached-copies.ts";
 import type { Transfers } from "../../artifacts/streams/transfers.ts";
 import { storedPath } from "../../../transfer/manifest.ts";
-import { LIST_UPLOADS, type Upload } from "../../artifacts/results/uploaded-files.ts";
 import { untar } from "../../artifacts/untar.ts";
 
 const INDEXES_MAX = 32;

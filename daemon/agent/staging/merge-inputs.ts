@@ -10,7 +10,8 @@ import type { JobInput } from "../../../model/job/inputs.ts";
 import { checkPath, parentPath, pathOnDisk, shownPath, storedPath } from "../../../transfer/manifest.ts";
 import { isNamedAsSave, mayBeSave, TABLE } from "../../../transfer/save-names.ts";
 import { findFiles, TREE_CHANGES_NAME, type FoundFile } from "../../artifacts/results/find-files.ts";
-import { isSameUpload, parseUploads, type Upload } from "../../artifacts/results/uploaded-files.ts";
+import { isSameUpload } from "../../artifacts/results/uploaded-files.ts";
+import { parseUploads, type Upload } from "../../../model/job/upload-list.ts";
 import type { User } from "../../executor/run-as.ts";
 
 const PIECE_BYTES = 1_048_576;

@@ -1,15 +1,12 @@
 import * as fs from "node:fs";
 import { dirname, join } from "node:path";
 import { hasErrorCode } from "../../../runtime/errors.ts";
+import { parseUploads, type Upload } from "../../../model/job/upload-list.ts";
 import { TREE_CHANGES_NAME } from "./find-files.ts";
 import type { WrittenFolder } from "./made-results.ts";
 import { isSameVersion, type FileVersion } from "./manifest-file.ts";
 
 const { O_NOFOLLOW, O_NONBLOCK, O_RDONLY } = fs.constants;
-const RECORD = /^=(.*)\t(?:(\d+) (-?[\d.]+)|-> (.*))$/s;
-
-/** Prints a record for each file and link of the working directory. The folder's mark holds those of the upload. */
-export const LIST_UPLOADS = String.raw`find . -type f -printf '=%P\t%s %T@\0' -o -type l -printf '=%P\t-> %l\0'`;
 /**
  * Prints the records in the mark $3 whose files count as results, or are among the entries on stdin, which are as `LIST_TREE`
  * prints them. The copies on other nodes have no mark.
@@ -18,11 +15,6 @@ export const LIST_TOUCHED_UPLOADS = String.raw`{
   sed -z 's/^.../=/; s/$/\t/' | tr '\0' '\n'
   find . ! -type d -cnewer "$3" -printf '=%P\t\n'
 } | grep -azFf - "$3"`;
-
-export interface Upload extends FileVersion {
-  /** The target of a link; empty for a file. */
-  readonly link: string;
-}
 
 /** Takes a path as in a manifest, such as `code/.env`. */
 export type UploadTest = (path: string, found: FileVersion) => boolean;
@@ -53,16 +45,6 @@ export function isUploadAt(folders: readonly WrittenFolder[], path: string): boo
     .slice(fs.realpathSync.native(code.path, "latin1").length);
   const { size, mtimeMs } = fs.statSync(onDisk);
   return findUploads(folders)(`code${below}`, { size, changedAtMs: mtimeMs });
-}
-
-/** The records of a list, by their paths. */
-export function parseUploads(list: string): ReadonlyMap<string, Upload> {
-  const uploads = new Map<string, Upload>();
-  for (const record of list.split("\0")) {
-    const [, path, size = 0, seconds = 0, link = ""] = RECORD.exec(record) ?? [];
-    if (path) uploads.set(path, { size: Number(size), changedAtMs: Number(seconds) * 1_000, link });
-  }
-  return uploads;
 }
 
 /** Undefined stands for no file. An upload as a tar file has whole seconds. */

@@ -3,7 +3,7 @@ import { linkSync, mkdirSync, readdirSync, statSync, writeFileSync } from "node:
 import { join } from "node:path";
 import { afterEach, expect, it } from "vitest";
 import { cleanUp as endTests, temporaryFolder } from "../../testing/agent.fixture.ts";
-import { unpackedMark } from "../../output/job-files.ts";
+import { unpackedMark } from "../../../../model/job/upload-list.ts";
 import { cleanUp } from "./clean-up.ts";
 
 afterEach(endTests);

@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Logger } from "../../../../runtime/logger.ts";
 import { CODE_FOLDER_NAME } from "../../../../launch/layout.ts";
-import { unpackedMark } from "../../output/job-files.ts";
+import { unpackedMark } from "../../../../model/job/upload-list.ts";
 import { runScript } from "./run-script.ts";
 
 /**

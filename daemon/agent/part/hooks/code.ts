@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { CODE_FOLDER_NAME, getsFiles } from "../../../../launch/layout.ts";
-import { LIST_UPLOADS } from "../../../artifacts/results/uploaded-files.ts";
-import { isCodeLinked, unpackedMark } from "../../output/job-files.ts";
+import { LIST_UPLOADS, unpackedMark } from "../../../../model/job/upload-list.ts";
+import { isCodeLinked } from "../../output/job-files.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { runScript } from "./run-script.ts";

@@ -6,10 +6,10 @@ import { describeChainCut, type JobInput } from "../../../../model/job/inputs.ts
 import { storedPath } from "../../../../transfer/manifest.ts";
 import { adviseOtherDirectory, refusesSavesOf } from "../../../../model/job/input-saves.ts";
 import type { JobId } from "../../../../model/ids.ts";
-import type { Upload } from "../../../artifacts/results/uploaded-files.ts";
+import { type Upload, unpackedMark } from "../../../../model/job/upload-list.ts";
 import type { AssignedEntry } from "../../ledger.ts";
 import { findInputSave } from "../../staging/find-input-save.ts";
-import { INPUTS_MARK, isCodeLinked, unpackedMark } from "../../output/job-files.ts";
+import { INPUTS_MARK, isCodeLinked } from "../../output/job-files.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { runScript } from "./run-script.ts";

@@ -10,7 +10,8 @@ import { CODE_FOLDER_NAME, TMP_FOLDER_NAME } from "../../../../launch/layout.ts"
 import { isInProject } from "../../../../model/data/project-data.ts";
 import { hasErrorCode } from "../../../../runtime/errors.ts";
 import { mountDataIn } from "../../../executor/processes/data-mounts.ts";
-import { isCodeLinked, unpackedMark } from "../../output/job-files.ts";
+import { isCodeLinked } from "../../output/job-files.ts";
+import { unpackedMark } from "../../../../model/job/upload-list.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { READY, readyUnless, type PreparationHook, type Readiness } from "./hook.ts";

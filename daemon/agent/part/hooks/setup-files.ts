@@ -1,6 +1,6 @@
 import { basename, join } from "node:path";
 import { CODE_FOLDER_NAME } from "../../../../launch/layout.ts";
-import { unpackedMark } from "../../output/job-files.ts";
+import { unpackedMark } from "../../../../model/job/upload-list.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { readyUnless, type Readiness } from "./hook.ts";
 import { readScript } from "./run-script.ts";

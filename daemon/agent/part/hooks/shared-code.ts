@@ -9,7 +9,8 @@ import { borrowsCode, findCodeNode, lendsCode, sharesCode } from "../../../../la
 import { isSidecar } from "../../../../model/job/components.ts";
 import { stopGraceMs } from "../../../../model/job/time-limits.ts";
 import { files } from "../../../guarded-fs/files.ts";
-import { CODE_READY_MARK, isCodeLinked, unpackedMark } from "../../output/job-files.ts";
+import { CODE_READY_MARK, isCodeLinked } from "../../output/job-files.ts";
+import { unpackedMark } from "../../../../model/job/upload-list.ts";
 import { awaitNeighbours, findNeighbourDir } from "../neighbours.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
