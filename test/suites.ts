@@ -20,6 +20,7 @@ const STOPS_SAMPLE = "test/stops/**/sample.ci.test.ts";
 const SHARED_MESH = [
   "test/cluster/jobs/advice.ci.test.ts",
   "test/cluster/jobs/bad-commands.test.ts",
+  "test/cluster/jobs/checkout.ci.test.ts",
   "test/cluster/jobs/component-commands.ci.test.ts",
   "test/cluster/jobs/examples.torch.test.ts",
   "test/cluster/jobs/jobs.test.ts",
@@ -27,6 +28,7 @@ const SHARED_MESH = [
   "test/cluster/jobs/on-preempt.ci.test.ts",
   "test/cluster/jobs/pipeline.test.ts",
   "test/cluster/jobs/rerun.ci.test.ts",
+  "test/cluster/jobs/run-in.ci.test.ts",
   "test/cluster/jobs/ssh.test.ts",
   "test/cluster/jobs/stacks.test.ts",
   "test/cluster/jobs/sweep.test.ts",

@@ -29,6 +29,11 @@ export interface ExecOptions extends CommandOptions {
   readonly rank?: number;
   /** Instead of a rank: a node of the job, which may have no rank. */
   readonly node?: string;
+  /** Gives the command the variables of a job that runs it on every node, such as torchrun's. */
+  readonly launcher?: {
+    /** 0 for one process for each GPU. */
+    readonly processesPerNode: number;
+  };
 }
 
 /** A place in a job, or a node. */
@@ -66,7 +71,7 @@ export class StreamedCommand implements UserCommand {
   readonly exit: Promise<CommandEnd>;
   readonly #connection: Connection;
   readonly #place: CommandTarget;
-  readonly #options: CommandOptions;
+  readonly #options: ExecOptions;
   readonly #id = randomBytes(8).toString("hex");
   readonly #offsets = { stdout: 0, stderr: 0 };
   /** Input that the command may not have taken yet. */
@@ -84,7 +89,7 @@ export class StreamedCommand implements UserCommand {
   #call: ClientDuplexStream<TunnelInput, TunnelOutput> | null = null;
   #drained = Promise.withResolvers<void>();
 
-  constructor(connection: Connection, place: CommandTarget, options: CommandOptions) {
+  constructor(connection: Connection, place: CommandTarget, options: ExecOptions) {
     this.#connection = connection;
     this.#place = place;
     this.#options = options;
@@ -180,12 +185,13 @@ export class StreamedCommand implements UserCommand {
   }
 
   #opening(): TunnelInput {
-    const { commandLine, terminal = null, keepsChildren = false } = this.#options;
+    const { commandLine, terminal = null, keepsChildren = false, launcher = null } = this.#options;
     const command = {
       id: this.#id,
       commandLine,
       terminal,
       keepsChildren,
+      launcher,
       stdoutOffset: this.#offsets.stdout,
       stderrOffset: this.#offsets.stderr,
       inputSent: this.#sent,

@@ -6,6 +6,7 @@ import type { Mesh } from "../../client/client.ts";
 import { note, withMesh, type Cli, type GlobalOptions } from "../../cli.ts";
 import { CliError, EXIT, exitCodeOfJob } from "../../exit-code.ts";
 import { span } from "../../output/times.ts";
+import { commentUploadOptions } from "../run-in/shell-folder.ts";
 import { isCatchAll } from "../submit/code/folder-need.ts";
 import { noteEnvironment } from "../submit/environment/python-environment.ts";
 import { filePath } from "../submit/file-path.ts";
@@ -51,13 +52,22 @@ export async function openShell(
   const idleMs = spanOf("--idle", idle);
   if (idleMs === 0 || idleMs > IDLE_MS_MAX)
     throw new CliError(`--idle ${JSON.stringify(idle)}: give a time such as 30m, up to 24d`, EXIT.usage);
+  if (options.nodes !== undefined && !options.detach)
+    throw new CliError("--nodes needs -d: a shell in your terminal has one node", EXIT.usage);
   const attachedLine = commandLine === undefined ? `${endWhenIdle(idleMs)}\n${KEEP_PLACE}` : KEEP_PLACE;
-  const block = onFirstNode(options.detach ? detachedLine(idleMs) : `set +e; ${attachedLine}`);
+  const block = onFirstNode(
+    options.detach ? detachedLine(idleMs) + commentUploadOptions(cli, options) : `set +e; ${attachedLine}`,
+  );
   const { set = [], ...flags } = withCallerValues(cli, options);
   const asked = overlayOptions({ name: "shell", onNodeLost: "fail", hangAfter: "never" }, flags);
   const document = { ...asked, ...properties, ...block };
   return withMesh(cli, options, async (mesh) => {
-    const named = requestFromOptions(cli, options, commandLine ?? "");
+    const named = requestFromOptions(
+      cli,
+      options,
+      commandLine ?? "",
+      Number.parseInt(options.nodes ?? "1", 10) > 1,
+    );
     // An editor is opened for the files of this folder, even if nothing marks it as a project.
     const isGuess = options.detach && named.workdir === undefined && !isCatchAll(cli.cwd);
     const request = isGuess ? { ...named, workdir: filePath(".", cli.cwd), isGuess } : named;
@@ -83,6 +93,7 @@ export async function openShell(
         cli,
         `To connect: ssh ${host}.gpumesh (first add the output of gpumesh ssh-config to ~/.ssh/config)`,
       );
+      note(cli, `To run a command there with your edits: gpumesh run --in ${host} -- COMMAND`);
       return leaveRunning(cli, options, mesh, submitted.jobId);
     }
     return (await begun(cli, mesh, submitted.jobId))

@@ -28,7 +28,11 @@ const SAME_UPLOADS = "a rerun has the uploads of its job; submit a new job with 
 const NOT_BATCH = "that is for batch jobs; use gpumesh run";
 const NOT_FOLLOWING = "this command does not follow the job";
 const NO_TERMINAL = "only gpumesh run and gpumesh shell connect a job to your terminal";
-const ONE_NODE = { map: "each task of a map is one command on one node", shell: "a shell has one node" };
+const ONE_NODE = {
+  map: "each task of a map is one command on one node",
+  shell: "a shell starts no ranks; use gpumesh run --in SHELL",
+};
+const STARTS_JOB = "this command starts a job; use gpumesh run --in";
 const NO_CHECKPOINT = { map: "a task of a map has no checkpoint, and starts over", shell: NOT_BATCH };
 const GET_FILES = "fetch the files with gpumesh job files get";
 const FETCH_LATER = { "job rerun": GET_FILES, "sweep create": GET_FILES, map: GET_FILES, shell: GET_FILES };
@@ -279,7 +283,8 @@ export const JOB_OPTIONS: readonly JobOption[] = [
     heading: "Common options",
     property: "nodes",
     toValue: readNodes,
-    without: ONE_NODE,
+    helpFor: { shell: "with -d: the number of nodes, for gpumesh run --in (default: 1)" },
+    without: { map: ONE_NODE.map },
   },
   {
     flags: "--launcher <framework>",
@@ -341,6 +346,12 @@ export const JOB_OPTIONS: readonly JobOption[] = [
     },
   },
   {
+    flags: "--in <shell>",
+    help: "start no job: send your changes to this detached shell, and run the command on all its nodes",
+    heading: "Launching",
+    without: { ...forFiles(STARTS_JOB), "job rerun": STARTS_JOB, map: STARTS_JOB, shell: STARTS_JOB },
+  },
+  {
     flags: "--pty",
     help: "run in your terminal, so that breakpoint() works; on one node, without a log",
     heading: "Launching",
@@ -364,13 +375,13 @@ export const JOB_OPTIONS: readonly JobOption[] = [
     help: "all nodes work in one folder, which the first node serves (the default on a copy)",
     heading: "Common options",
     property: "shared",
-    without: ONE_NODE,
+    without: { map: ONE_NODE.map },
   },
   {
     flags: "--no-shared",
     help: "each node has its own folder, for large sharded saves",
     heading: "Common options",
-    without: ONE_NODE,
+    without: { map: ONE_NODE.map },
   },
   {
     flags: "--checkpoint-exclude <pattern>",

@@ -52,6 +52,7 @@ import { wholeNumber } from "../whole-number.ts";
 export interface RunFlags extends JobFlags, SweepFlags, DownloadFlags {
   readonly pty?: true;
   readonly detach?: true;
+  readonly in?: string;
 }
 
 /** Releases have accepted these beside `--pty`, so they are not among its conflicts. */
@@ -75,6 +76,8 @@ export function addRunCommand(program: Command, bind: Bind): void {
     .passThroughOptions();
   bind<RunFlags>(addJobOptions(command, "run"), async (caller, flags, words) => {
     refuseJobFile(caller, words[0] ?? "");
+    if (flags.in !== undefined)
+      return (await import("../run-in/run-in.ts")).runInShell(caller, flags, flags.in, commandLineOf(words));
     const [cli, typed] = flags.pty
       ? [caller, flags]
       : await withJobInput(caller, flags, commandLineOf(words));

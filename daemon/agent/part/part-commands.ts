@@ -94,9 +94,14 @@ export class PartCommands {
   }
 
   /** Runs a shell line. It may export tokens, so it stays out of the arguments, which all users of the node can read. */
-  async runLine(name: string, line: string, { task, environment: added }: Surroundings): Promise<void> {
-    const launch = this.wholeLaunch;
-    const { environment } = launch.tasks.find((one) => one.name === task) ?? launch;
+  async runLine(
+    name: string,
+    line: string,
+    { task, toolkit, environment: added }: Surroundings,
+  ): Promise<void> {
+    const launch = toolkit ? this.#plan.withToolkit(toolkit, this.#secrets.values) : this.wholeLaunch;
+    if (launch.kind === "refused") throw new Error(launch.reason);
+    const { environment } = launch.tasks.find((one) => toolkit !== undefined || one.name === task) ?? launch;
     const argv = ["/bin/sh", "-c", 'eval "unset GPUMESH_LINE; $GPUMESH_LINE"'];
     await this.#run(
       { name, argv, environment: { ...environment, ...added, GPUMESH_LINE: line } },

@@ -1,3 +1,4 @@
+import type { Toolkit } from "../../../model/job/toolkit.ts";
 import { networkInterfaces } from "node:os";
 import { dirname, join } from "node:path";
 import { COMPILE_CACHE_NAME } from "../../../launch/environment.ts";
@@ -60,6 +61,8 @@ export interface PartPlan extends Omit<StablePaths, "view"> {
   readonly withSecrets: (
     values: Readonly<Record<string, string>>,
   ) => Pick<StablePaths, "jobLaunch" | "setupLaunch">;
+  /** The same `jobLaunch`, if the job had this toolkit. */
+  readonly withToolkit: (toolkit: Toolkit, secrets: Readonly<Record<string, string>>) => LaunchResult;
   /** The checkpoint directory by the daemon's own path; null if none is replicated. */
   readonly checkpointDir: string | null;
   /** The name of TMPDIR in the attempt's folder. */
@@ -214,6 +217,10 @@ export function planPart(
     launch,
     ...stable,
     withSecrets,
+    withToolkit(toolkit, secrets) {
+      const other = { ...input, spec: { ...spec, toolkit }, secrets };
+      return planStablePaths(other, launchPart(other), root, firstDir).jobLaunch;
+    },
     checkpointDir,
     tmpName: tmpFolderName(entry),
     firstDir,
@@ -335,6 +342,8 @@ export function setupsFolder(owner: number | null): string {
 export interface Surroundings {
   /** Use the environment of this task; by default that of the whole part. */
   readonly task?: string;
+  /** Instead: use the environment that this node's task would have in a job with this toolkit. */
+  readonly toolkit?: Toolkit;
   /** Variables to add. */
   readonly environment?: Readonly<Record<string, string>>;
 }

@@ -93,7 +93,7 @@ export class ExecSession {
       call.write({ opened: { attempt } });
       call.write({ taken: this.#taken });
       this.#listen(call);
-      const { terminal, stdoutOffset, stderrOffset } = command;
+      const { terminal, launcher, commandLine, stdoutOffset, stderrOffset } = command;
       let read = stdoutOffset;
       const { code, reason } = await runShell(
         command.keepsChildren ? keepingChildren(this.#place) : this.#place,
@@ -101,6 +101,9 @@ export class ExecSession {
           name: this.#name,
           commandLine: userCommandLine(this.#base, command),
           task: `task-${rank}`,
+          ...(launcher && {
+            toolkit: { kind: "everyNode", commandLine, processesPerNode: launcher.processesPerNode || null },
+          }),
           environment: terminal === null ? {} : { TERM: terminal.type },
           stdoutOffset,
           stderrOffset,

@@ -12,6 +12,7 @@ const userCommand = z.object({
   commandLine: z.string().min(1).max(COMMAND_LINE_CHARACTERS_MAX),
   terminal: z.object({ rows: side, columns: side, type: z.string().regex(/^[\w.+-]{1,64}$/) }).nullable(),
   keepsChildren: z.boolean().optional(),
+  launcher: z.object({ processesPerNode: count.max(10_000) }).nullish(),
   stdoutOffset: count,
   stderrOffset: count,
   inputSent: count,

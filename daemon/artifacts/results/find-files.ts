@@ -4,6 +4,7 @@ import { opendir } from "node:fs/promises";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { asUser, findUser } from "../../executor/run-as.ts";
 import type { WrittenFolder } from "./made-results.ts";
+import { JOURNAL_PREFIX } from "../../../model/job/upload-list.ts";
 import { REBOOT_MARK } from "./reboot-mark.ts";
 
 const SILENT_MS_MAX = 60_000;
@@ -22,9 +23,11 @@ export const LIST_TREE = String.raw`find . -printf '%y%p\0' | sort -z`;
 /** Among a job's results: the entries that it has removed, as `LIST_TREE` prints them, its empty folders after a `+`, and `LIST_TOUCHED_UPLOADS`. */
 export const TREE_CHANGES_NAME = ".gpumesh-tree";
 
-/** Users do not see that list, nor the mark of a reboot. */
-export function isShown({ path }: { readonly path?: string }): boolean {
-  return path !== `code/${TREE_CHANGES_NAME}` && path !== REBOOT_MARK;
+/** Users do not see that list, the journal of `run --in`, or the mark of a reboot. */
+export function isShown({ path = "" }: { readonly path?: string }): boolean {
+  return (
+    path !== `code/${TREE_CHANGES_NAME}` && !path.startsWith(`code/${JOURNAL_PREFIX}`) && path !== REBOOT_MARK
+  );
 }
 
 export interface FoundFile {

@@ -12,16 +12,25 @@ const BLOCK_BYTES = 512;
 /** For links and folders. The real time of a folder changes with each ignored file in it. */
 const FIXED_TIME = new Date("2000-01-01T00:00:00Z");
 
-/** The files as a tar file. The same files always give the same bytes. */
-export function packFolder(folder: string, files: readonly FolderFile[]): AsyncIterable<Uint8Array> {
+/** The files as a tar file. The same files always give the same bytes. Times are whole seconds, unless `exactTimes` is set. */
+export function packFolder(
+  folder: string,
+  files: readonly FolderFile[],
+  { exactTimes = false } = {},
+): AsyncIterable<Uint8Array> {
   const archive = pack();
-  fill(archive, folder, files).catch((error: unknown) =>
+  fill(archive, folder, files, exactTimes).catch((error: unknown) =>
     archive.destroy(error instanceof Error ? error : new Error(String(error))),
   );
   return archive as AsyncIterable<Uint8Array>;
 }
 
-async function fill(archive: Pack, folder: string, files: readonly FolderFile[]): Promise<void> {
+async function fill(
+  archive: Pack,
+  folder: string,
+  files: readonly FolderFile[],
+  exactTimes: boolean,
+): Promise<void> {
   for (const { type, path, mode, target = "" } of files) {
     const header = { type, name: path, mode: mode & 0o777 };
     if (type !== "file") {
@@ -38,9 +47,11 @@ async function fill(archive: Pack, folder: string, files: readonly FolderFile[])
     try {
       // The file may have been saved again since it was listed.
       const found = await file.stat();
+      const mtime = new Date(Math.floor(found.mtimeMs));
+      const exact = exactTimes && { pax: { mtime: (mtime.getTime() / 1_000).toFixed(3) } };
       await pipeline(
         readContent(file, path, found),
-        archive.entry({ ...header, size: found.size, mtime: new Date(Math.floor(found.mtimeMs)) }),
+        archive.entry({ ...header, size: found.size, mtime, ...exact }),
       );
     } finally {
       await file.close();

@@ -4,7 +4,7 @@ import type { Mesh } from "../../../client/client.ts";
 import { note, requireOwnProcess, type Cli } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
 import { formatBytes } from "../../../../runtime/byte-size.ts";
-import type { FolderFile } from "./files-of-folder.ts";
+import type { FolderFile, Listing } from "./files-of-folder.ts";
 import type { ProjectData } from "../../../../model/data/project-data.ts";
 import { shellWord } from "../../../../model/text/shell-word.ts";
 import { PendingUpload } from "../pending-upload.ts";
@@ -59,8 +59,8 @@ export async function prepareCode(
     except: environment && realpathSync(environment),
     bytesMax: BYTES_MAX,
   });
-  const { files, bytes } = listing;
-  if (bytes > BYTES_MAX) throw tooLarge(folder, files);
+  const { files } = listing;
+  checkCodeSize(folder, listing);
   const lacked = requireInputs(folder, listing, request);
   const savesInCopy = checkpoint !== undefined && locatePath(checkpoint) === "workingDirectory";
   if (savesInCopy && resumeFrom !== undefined && (await lacksFileList(mesh, resumeFrom)))
@@ -88,7 +88,8 @@ export async function prepareCode(
   );
 }
 
-function tooLarge(folder: string, files: readonly FolderFile[]): CliError {
+export function checkCodeSize(folder: string, { files, bytes }: Listing): void {
+  if (bytes <= BYTES_MAX) return;
   const largest = files
     .toSorted((one, other) => other.size - one.size)
     .slice(0, LARGEST_NAMED)
@@ -99,7 +100,7 @@ function tooLarge(folder: string, files: readonly FolderFile[]): CliError {
     `To send a folder or file as a data set, which has no such limit, give --data ${shellWord(`./${findLargeEntry(files) ?? "FOLDER"}`)}.`,
     "Or leave files out with .gitignore or .gpumeshignore, or give --no-upload if the nodes have the folder.",
   ];
-  return new CliError(lines.join("\n"), EXIT.failed);
+  throw new CliError(lines.join("\n"), EXIT.failed);
 }
 
 /** A top-level folder or file that takes more than half of the limit. */

@@ -1,6 +1,7 @@
 // Original file: proto/gpumesh/v1/tunnels.proto
 
 import type { Terminal as _gpumesh_v1_Terminal, Terminal__Output as _gpumesh_v1_Terminal__Output } from '../../gpumesh/v1/Terminal.ts';
+import type { NodeLauncher as _gpumesh_v1_NodeLauncher, NodeLauncher__Output as _gpumesh_v1_NodeLauncher__Output } from '../../gpumesh/v1/NodeLauncher.ts';
 import type { Long } from '@grpc/proto-loader';
 
 /**
@@ -31,6 +32,10 @@ export interface UserCommand {
    * Processes that it leaves behind go on until the job ends, and a stop only hangs up, as with ssh.
    */
   'keepsChildren'?: (boolean);
+  /**
+   * Gives it the variables of a job that runs it on every node, such as torchrun's, instead of those of the rank.
+   */
+  'launcher'?: (_gpumesh_v1_NodeLauncher | null);
 }
 
 /**
@@ -61,4 +66,8 @@ export interface UserCommand__Output {
    * Processes that it leaves behind go on until the job ends, and a stop only hangs up, as with ssh.
    */
   'keepsChildren': (boolean);
+  /**
+   * Gives it the variables of a job that runs it on every node, such as torchrun's, instead of those of the rank.
+   */
+  'launcher': (_gpumesh_v1_NodeLauncher__Output | null);
 }
