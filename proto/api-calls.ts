@@ -62,6 +62,7 @@ const API_CALLS = {
   ReadLog: { role: "reader", scope: { jobId: "job" }, route: "local", dashboard: true },
   ListJobFiles: { role: "reader", scope: { jobId: "job" }, route: "local", dashboard: true },
   ReadJobFile: { role: "reader", scope: { jobId: "job" }, route: "local", dashboard: true },
+  ReadJobUpload: { role: "reader", scope: { jobId: "job" }, route: "local" },
   // A transfer needs a certificate.
   GrantJobFiles: { role: "reader", scope: { jobId: "job" }, route: "local", tokens: false },
   ExplainJob: { role: "reader", scope: { jobId: "job" }, dashboard: true },

@@ -17,6 +17,7 @@ import { JobReader } from "./jobs/job-reader.ts";
 import { readLog } from "./jobs/read-log.ts";
 import { readTunnelRequest, memberNamed, authorizeTunnel, openTunnel, placeOf } from "./jobs/tunnel.ts";
 import type { ApiContext } from "./api-context.ts";
+import { readJobUpload } from "./jobs/job-uploads.ts";
 import { endedLogs, grantJobFiles, listJobFiles, readJobFile } from "./jobs/job-files.ts";
 import type { Handler, LeaderCalls } from "./leader-calls.ts";
 import { heldUntil, LeaderWait } from "./middleware/leader-wait.ts";
@@ -182,6 +183,8 @@ export function apiService(options: ApiOptions): ApiHandlers {
     ListJobFiles: (call) =>
       answerStream(call, async () => listJobFiles(options, await findReader(call), call)),
     ReadJobFile: (call) => answerStream(call, async () => readJobFile(options, await findReader(call), call)),
+    ReadJobUpload: (call) =>
+      answerStream(call, async () => readJobUpload(options, await findReader(call), call)),
     GrantJobFiles: (call) =>
       answerStream(call, async () => grantJobFiles(options, await findReader(call), call)),
     Tunnel: (call) =>

@@ -26,3 +26,8 @@ export function isFromRegistry({ name: reference, id, digest }: ResolvedImage): 
   const namesRegistry = /^[^/]*[.:][^/]*\//.test(reference);
   return digest !== undefined && (digest !== id || namesRegistry);
 }
+
+/** A name by which any node pulls this very image; undefined if no registry has it. */
+export function toPinnedName(image: ResolvedImage): string | undefined {
+  return isFromRegistry(image) ? `${image.name.replace(/@.*/, "")}@${image.digest}` : undefined;
+}

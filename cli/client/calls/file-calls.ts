@@ -72,6 +72,14 @@ export interface FileCalls {
       readonly unchecked?: boolean;
     },
   ): AsyncIterable<Uint8Array>;
+  /**
+   * The job's uploaded code as a tar file, for its user and for operators. It has no bytes if the job has no code. With
+   * `data`, it is the uploaded folder of that name instead.
+   */
+  readJobUpload(
+    id: number,
+    options?: { readonly data?: string; readonly offset?: number; readonly signal?: AbortSignal },
+  ): AsyncIterable<Uint8Array>;
   /** The digest of each 4 MiB of a result; none if its node has none. */
   jobFileDigests(
     id: number,
@@ -136,6 +144,19 @@ export function fileCalls(connection: Connection): FileCalls {
       });
       for await (const { digests } of pieces) all.push(...digests);
       return all;
+    },
+    async *readJobUpload(jobId, { data: name = "", offset: start = 0, signal: given } = {}) {
+      let offset = start;
+      const pieces = steadily(() =>
+        connection.stream<FilePiece__Output>(
+          (api) => api.readJobUpload({ jobId, data: name, offset }),
+          connection.signalWith(given),
+        ),
+      );
+      for await (const { data } of pieces) {
+        offset += data.length;
+        yield data;
+      }
     },
     async *readJobFile(
       jobId,

@@ -5,15 +5,26 @@ import type { Job, Mesh } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 
 /** The text of `job show -o yaml`. */
-export async function describeAsFile(mesh: Mesh, job: Job): Promise<string> {
-  const { id, specJson, heldBy, array: tasks, removedAtMs } = job;
+export function describeAsFile(mesh: Mesh, job: Job): Promise<string> {
+  // The submit has taken `hold` out of the spec.
+  return printAsFile(mesh, { ...readSpec(job), ...(job.heldBy && { hold: true }) }, job.array);
+}
+
+/** Throws for a job that was removed. */
+export function readSpec({ id, specJson, removedAtMs }: Job): JobSpec {
   if (removedAtMs !== 0 || !specJson)
     throw new CliError(
       `job ${id} was removed with its command; for what is left: gpumesh job show ${id}`,
       EXIT.failed,
     );
-  // The submit has taken `hold` out of the spec.
-  const spec: JobSpec = { ...(JSON.parse(specJson) as JobSpec), ...(heldBy && { hold: true }) };
+  return JSON.parse(specJson) as JobSpec;
+}
+
+export async function printAsFile(
+  mesh: Mesh,
+  spec: JobSpec,
+  tasks: { readonly indexes: string; readonly atOnce: number } | null,
+): Promise<string> {
   const otherDefaults = Object.fromEntries(
     (await mesh.pools()).map(({ name, defaultsJson }) => [
       name,

@@ -23,10 +23,11 @@ import { addRemoveCommand } from "./remove.ts";
 import { addStacksCommand } from "./stacks.ts";
 import { addChangeCommands } from "./change.ts";
 import { addHoldCommands } from "./hold.ts";
+import { addCheckoutCommand } from "./checkout/command.ts";
 import { addExportCommand } from "./export.ts";
 import { addTestResumeCommand } from "./test-resume/test-resume.ts";
 
-/** `gpumesh job validate|schema|layout|submit|rerun|plan|list|show|why|logs|files|export|exec|forward|stacks|wait|checkpointed|hold|release|cancel|remove` */
+/** `gpumesh job validate|schema|layout|submit|rerun|plan|list|show|why|logs|files|checkout|export|exec|forward|stacks|wait|checkpointed|hold|release|cancel|remove` */
 export function addJobCommands(program: Command, bind: Bind): void {
   const group = program.command("job").description("submit, follow and end jobs");
   addJobFileCommands(group, bind);
@@ -38,6 +39,7 @@ export function addJobCommands(program: Command, bind: Bind): void {
   addJobLogsCommand(group, bind);
   addExplainCommands(group, bind);
   addFilesCommand(group, bind);
+  addCheckoutCommand(group, bind);
   addExportCommand(group, bind);
   addExecCommand(group, bind);
   addForwardCommand(group, bind);

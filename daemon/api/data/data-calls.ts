@@ -60,13 +60,14 @@ export async function listDataSets(
     dataSets: [...readersOfData(view)]
       .filter(([{ workspace }]) => isSeen(workspace))
       .map(([set, jobs]) => [located(view, set), jobs] as const)
-      .map(([{ name, workspace, files, bytes, fileBytes, putBy, putAt, nodes }, jobs]) => ({
+      .map(([{ id, name, workspace, files, bytes, fileBytes, putBy, putAt, nodes }, jobs]) => ({
         name,
         ...(workspace !== undefined && { workspace }),
         files,
         bytes: fileBytes ?? bytes,
         putBy: visibility.showsUser(putBy) ? putBy : "",
         putAtMs: putAt,
+        version: id,
         nodes: nodes.map((node) => visibility.maskNode(node)),
         jobs: [...jobs],
       })),

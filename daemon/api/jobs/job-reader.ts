@@ -57,6 +57,14 @@ export class JobReader {
     yield* readUnlessSecret(mask, offset, read, new CallError(status.FAILED_PRECONDITION, why));
   }
 
+  /** An upload is one tar file, so a credential in it is masked, and keeps nobody from the other files. */
+  async *readUpload(
+    offset: number,
+    read: (offset: number) => AsyncIterable<FilePiece, void>,
+  ): AsyncGenerator<FilePiece, void> {
+    yield* readMaskedFile(new Mask((await this.#askValues()).credentials), offset, read);
+  }
+
   async #askValues(): Promise<MaskedValues> {
     if (this.#isOwn) return NONE;
     const [neighbours, id] = [this.#neighbours, Number(this.job.id)];

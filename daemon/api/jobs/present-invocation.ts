@@ -1,4 +1,5 @@
 import type { Invocation } from "../../../proto/gen/gpumesh/v1/Invocation.ts";
+import { toPinnedName } from "../../../model/job/resolved-image.ts";
 import { describeCommand } from "../../../model/job/describe-command.ts";
 import type { JobRecord, Submission } from "../../../model/job/job.ts";
 import { defined } from "../../../model/defined.ts";
@@ -19,7 +20,11 @@ export function presentInvocation({
     environmentUploaded: spec.uploadedEnvironment !== undefined,
     git: spec.git ?? null,
     image: spec.container?.image ?? "",
-    ...defined({ imageDigest: image?.digest ?? image?.id, imageWarning }),
+    ...defined({
+      imageDigest: image?.digest ?? image?.id,
+      imageWarning,
+      pinnedImage: image && toPinnedName(image),
+    }),
     setup: spec.setup ?? "",
     resumeArgs: spec.resumeArgs ?? "",
     inputsFrom: [...(spec.inputsFrom ?? [])],

@@ -12,6 +12,8 @@ export class TreeFiles {
   readonly id: string;
   /** Leaves out the uploaded files that the job has not changed. */
   readonly writtenOnly: boolean;
+  /** As users see them; parents come first. */
+  readonly folders: string[] = [];
   readonly #tree: StoredTree;
   readonly #byPath = new Map<string, Exclude<Entry, { kind: "folder" }>>();
   readonly #inOrder;
@@ -25,8 +27,8 @@ export class TreeFiles {
     for (const entry of this.#tree.entries<
       Entry & Partial<Record<"isHidden" | "shipped" | "restamped", true>>
     >(id))
-      if (
-        entry.kind !== "folder" &&
+      if (entry.kind === "folder") this.folders.push(shownPath(entry.path));
+      else if (
         !entry.isHidden &&
         !(writtenOnly && (entry.shipped ?? entry.restamped)) &&
         !this.#byPath.has(entry.path)

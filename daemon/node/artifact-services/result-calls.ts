@@ -183,7 +183,7 @@ export function holderCalls(options: HolderOptions) {
   } satisfies Partial<PeerHandlers>;
 }
 
-function stream<Request, Reply>(
+export function stream<Request, Reply>(
   call: ServerWritableStream<Request, Reply>,
   replies: () => AsyncIterable<Reply>,
 ): void {

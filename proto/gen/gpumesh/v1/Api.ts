@@ -117,6 +117,7 @@ import type { PutContentOutput as _gpumesh_v1_PutContentOutput, PutContentOutput
 import type { PutTreeOutput as _gpumesh_v1_PutTreeOutput, PutTreeOutput__Output as _gpumesh_v1_PutTreeOutput__Output } from '../../gpumesh/v1/PutTreeOutput.ts';
 import type { PutTreeRequest as _gpumesh_v1_PutTreeRequest, PutTreeRequest__Output as _gpumesh_v1_PutTreeRequest__Output } from '../../gpumesh/v1/PutTreeRequest.ts';
 import type { ReadJobFileRequest as _gpumesh_v1_ReadJobFileRequest, ReadJobFileRequest__Output as _gpumesh_v1_ReadJobFileRequest__Output } from '../../gpumesh/v1/ReadJobFileRequest.ts';
+import type { ReadJobUploadRequest as _gpumesh_v1_ReadJobUploadRequest, ReadJobUploadRequest__Output as _gpumesh_v1_ReadJobUploadRequest__Output } from '../../gpumesh/v1/ReadJobUploadRequest.ts';
 import type { ReadLogRequest as _gpumesh_v1_ReadLogRequest, ReadLogRequest__Output as _gpumesh_v1_ReadLogRequest__Output } from '../../gpumesh/v1/ReadLogRequest.ts';
 import type { ReleaseNodesRequest as _gpumesh_v1_ReleaseNodesRequest, ReleaseNodesRequest__Output as _gpumesh_v1_ReleaseNodesRequest__Output } from '../../gpumesh/v1/ReleaseNodesRequest.ts';
 import type { RemoveJobsReply as _gpumesh_v1_RemoveJobsReply, RemoveJobsReply__Output as _gpumesh_v1_RemoveJobsReply__Output } from '../../gpumesh/v1/RemoveJobsReply.ts';
@@ -1156,6 +1157,19 @@ export interface ApiClient extends grpc.Client {
   readJobFile(argument: _gpumesh_v1_ReadJobFileRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
   
   /**
+   * The job's uploaded code as a tar file, for its user and for operators. It has no bytes if the job has no code, and
+   * `size` is 0. FAILED_PRECONDITION if the upload has expired.
+   */
+  ReadJobUpload(argument: _gpumesh_v1_ReadJobUploadRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
+  ReadJobUpload(argument: _gpumesh_v1_ReadJobUploadRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
+  /**
+   * The job's uploaded code as a tar file, for its user and for operators. It has no bytes if the job has no code, and
+   * `size` is 0. FAILED_PRECONDITION if the upload has expired.
+   */
+  readJobUpload(argument: _gpumesh_v1_ReadJobUploadRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
+  readJobUpload(argument: _gpumesh_v1_ReadJobUploadRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
+  
+  /**
    * The bytes of one log file, from an offset; with `follow`, until the command has ended. A client that has lost the
    * stream calls again with the offset after its last byte.
    */
@@ -2064,6 +2078,12 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   ReadJobFile: grpc.handleServerStreamingCall<_gpumesh_v1_ReadJobFileRequest__Output, _gpumesh_v1_FilePiece>;
   
   /**
+   * The job's uploaded code as a tar file, for its user and for operators. It has no bytes if the job has no code, and
+   * `size` is 0. FAILED_PRECONDITION if the upload has expired.
+   */
+  ReadJobUpload: grpc.handleServerStreamingCall<_gpumesh_v1_ReadJobUploadRequest__Output, _gpumesh_v1_FilePiece>;
+  
+  /**
    * The bytes of one log file, from an offset; with `follow`, until the command has ended. A client that has lost the
    * stream calls again with the offset after its last byte.
    */
@@ -2331,6 +2351,7 @@ export interface ApiDefinition extends grpc.ServiceDefinition {
   PutContent: MethodDefinition<_gpumesh_v1_PutContentInput, _gpumesh_v1_PutContentOutput, _gpumesh_v1_PutContentInput__Output, _gpumesh_v1_PutContentOutput__Output>
   PutTree: MethodDefinition<_gpumesh_v1_PutTreeRequest, _gpumesh_v1_PutTreeOutput, _gpumesh_v1_PutTreeRequest__Output, _gpumesh_v1_PutTreeOutput__Output>
   ReadJobFile: MethodDefinition<_gpumesh_v1_ReadJobFileRequest, _gpumesh_v1_FilePiece, _gpumesh_v1_ReadJobFileRequest__Output, _gpumesh_v1_FilePiece__Output>
+  ReadJobUpload: MethodDefinition<_gpumesh_v1_ReadJobUploadRequest, _gpumesh_v1_FilePiece, _gpumesh_v1_ReadJobUploadRequest__Output, _gpumesh_v1_FilePiece__Output>
   ReadLog: MethodDefinition<_gpumesh_v1_ReadLogRequest, _gpumesh_v1_LogChunk, _gpumesh_v1_ReadLogRequest__Output, _gpumesh_v1_LogChunk__Output>
   ReleaseNodes: MethodDefinition<_gpumesh_v1_ReleaseNodesRequest, _gpumesh_v1_ListNodesReply, _gpumesh_v1_ReleaseNodesRequest__Output, _gpumesh_v1_ListNodesReply__Output>
   RemoveJobs: MethodDefinition<_gpumesh_v1_RemoveJobsRequest, _gpumesh_v1_RemoveJobsReply, _gpumesh_v1_RemoveJobsRequest__Output, _gpumesh_v1_RemoveJobsReply__Output>

@@ -23,7 +23,12 @@ export interface DataSet {
    * Only jobs of this workspace read it; absent if all share it.
    */
   'workspace'?: (string);
+  /**
+   * The digest of its content, as in the `specJson` of the jobs that read it.
+   */
+  'version'?: (string);
   '_workspace'?: "workspace";
+  '_version'?: "version";
 }
 
 export interface DataSet__Output {
@@ -47,5 +52,10 @@ export interface DataSet__Output {
    * Only jobs of this workspace read it; absent if all share it.
    */
   'workspace'?: (string);
+  /**
+   * The digest of its content, as in the `specJson` of the jobs that read it.
+   */
+  'version'?: (string);
   '_workspace'?: "workspace";
+  '_version'?: "version";
 }

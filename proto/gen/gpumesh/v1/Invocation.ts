@@ -47,8 +47,13 @@ export interface Invocation {
    * Says that a node has used another image.
    */
   'imageWarning'?: (string);
+  /**
+   * `image` with that digest, if a registry has it.
+   */
+  'pinnedImage'?: (string);
   '_imageDigest'?: "imageDigest";
   '_imageWarning'?: "imageWarning";
+  '_pinnedImage'?: "pinnedImage";
 }
 
 /**
@@ -94,6 +99,11 @@ export interface Invocation__Output {
    * Says that a node has used another image.
    */
   'imageWarning'?: (string);
+  /**
+   * `image` with that digest, if a registry has it.
+   */
+  'pinnedImage'?: (string);
   '_imageDigest'?: "imageDigest";
   '_imageWarning'?: "imageWarning";
+  '_pinnedImage'?: "pinnedImage";
 }
