@@ -5,6 +5,7 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   symlinkSync,
   writeFileSync,
@@ -66,6 +67,19 @@ describe("the lock of a data folder", () => {
       expect(readdirSync(folder.path)).toEqual(["lock"]);
     });
   }
+
+  it("is taken although a process has died while it removed a stale one", async () => {
+    for (const path of [folder.lockFile, `${folder.lockFile}.stale`]) writeFileSync(path, "999999999 1\n");
+    await lockDataFolder(folder);
+    expect(readdirSync(folder.path)).toEqual(["lock"]);
+  });
+
+  it("is left to the process that is removing a stale one", async () => {
+    await lockDataFolder(folder);
+    renameSync(folder.lockFile, `${folder.lockFile}.stale`);
+    writeFileSync(folder.lockFile, "999999999 1\n");
+    await expect(lockDataFolder(folder)).rejects.toThrow(`in use by the daemon with pid ${process.pid}`);
+  });
 
   it("is ignored if it is from another boot, where a process had the same pid and start time", async () => {
     await lockDataFolder(folder);

@@ -1,6 +1,6 @@
-import { linkSync, mkdirSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { linkSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { rm } from "node:fs/promises";
-import { parseLine, readDisposable, writeDisposable } from "../../runtime/node-files.ts";
+import { writeDisposable } from "../../runtime/node-files.ts";
 import { hasErrorCode } from "../../runtime/errors.ts";
 import { readIfThere } from "../../runtime/read-if-there.ts";
 import type { DataFolder } from "./data-folder.ts";
@@ -18,22 +18,34 @@ export async function lockDataFolder(folder: DataFolder): Promise<() => Promise<
   const own = `${lockFile}.${process.pid}`;
   writeDisposable(own, `${process.pid} ${startTimeOf(process.pid) ?? 0} ${readBootId()}\n`);
   try {
-    for (let attempt = 0; attempt < LOCK_TRIES_MAX; attempt += 1) {
-      if (linked(own, lockFile)) return async () => rm(lockFile, { force: true });
-      const pid = holderOf(lockFile);
-      if (pid !== null) {
-        throw new SetupError(
-          `the data folder ${folder.path} is in use by the daemon with pid ${pid}. ` +
-            `Stop that daemon first, or give another folder with --data`,
-        );
-      }
-      removeStale(lockFile);
-    }
+    const pid = take(own, lockFile);
+    if (pid === null) return async () => rm(lockFile, { force: true });
+    throw new SetupError(
+      `the data folder ${folder.path} is in use by the daemon with pid ${pid}. ` +
+        `Stop that daemon first, or give another folder with --data`,
+    );
   } finally {
     rmSync(own, { force: true });
   }
+}
+
+/**
+ * Takes the lock and returns null, or returns the pid of the process that has it or is about to. Only the holder of a second lock
+ * removes a stale one, so nobody removes the new lock that has taken its place.
+ */
+function take(own: string, lockFile: string): number | null {
+  for (let attempt = 0; attempt < LOCK_TRIES_MAX; attempt += 1) {
+    if (linked(own, lockFile)) return null;
+    const found = readIfThere(lockFile);
+    if (found === undefined) continue;
+    const removal = `${lockFile}.stale`;
+    const holder = findRunning(found) ?? take(own, removal);
+    if (holder !== null) return holder;
+    if (readIfThere(lockFile) === found) rmSync(lockFile);
+    rmSync(removal);
+  }
   throw new SetupError(
-    `the data folder ${folder.path} cannot be locked: other processes are competing for ${lockFile}. Try again`,
+    `the data folder cannot be locked: other processes are competing for ${lockFile}. Try again`,
   );
 }
 
@@ -61,25 +73,14 @@ function linked(own: string, lockFile: string): boolean {
   }
 }
 
-/**
- * Removes a stale lock. It is moved aside first: another process that saw the stale lock may already have replaced it
- * with its own, and then that one is put back.
- */
-function removeStale(lockFile: string): void {
-  const aside = `${lockFile}.stale.${process.pid}`;
-  try {
-    renameSync(lockFile, aside);
-  } catch {
-    return;
-  }
-  if (holderOf(aside) !== null) linked(aside, lockFile);
-  rmSync(aside, { force: true });
-}
-
 /** The pid in the lock file if that process still runs, or null. */
 function holderOf(path: string): number | null {
+  return findRunning(readIfThere(path) ?? "");
+}
+
+function findRunning(lock: string): number | null {
   // Locks of earlier versions name no boot.
-  const [pid, startTime, bootId = readBootId()] = readDisposable(path, parseLine)?.split(" ") ?? [];
+  const [pid, startTime, bootId = readBootId()] = lock.trim().split(" ");
   const isRunning =
     Number(pid) > 0 && bootId === readBootId() && startTimeOf(Number(pid)) === Number(startTime);
   return isRunning ? Number(pid) : null;
