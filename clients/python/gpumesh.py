@@ -36,18 +36,21 @@ import shlex
 import shutil
 import signal
 import ssl
+import stat
 import subprocess
 import sys
 import tarfile
 import tempfile
 import time
+import traceback
 import unicodedata
 import urllib.parse
 import uuid
 import warnings
+import zlib
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 __all__ = [
     "GpumeshError",
@@ -73,8 +76,16 @@ _URLS_SECONDS = 300
 _URLS_MAX = 5
 _LAST_MESSAGE = 2
 _LINKS_MAX = 40  # As MAXSYMLINKS in Linux.
-_CHUNK_BYTES = 256 * 1024
-_UPLOAD_BYTES_MAX = 1024**3
+# A request over HTTPS has at most 1 MiB, which holds one chunk in Base64, or so many digests.
+_CHUNK_BYTES_MAX = 512 * 1024
+_DIGESTS_MAX = 16_384
+_CHUNK_BYTES_MEAN = 128 * 1024
+_CHUNKS_PER_OFFER = 64
+_PROGRESS_SECONDS = 10
+# The CLI has these limits in send-code.ts and manifest.ts.
+_CODE_BYTES_MAX = 1024**3
+_FILES_MAX = 3_000_000
+_PLACEHOLDER = {"id": "0" * 64, "bytes": 0, "nodes": ["none"]}
 # The CLI's shell-commands.ts, read-paths.ts, require-inputs.ts and python-environment.ts have the same rules.
 _TOKEN = re.compile(
     r"""#[^\n]*|\d*>&\d+|&?>+|[;&|\n()<]|(?:\\.|'[^']*'|"(?:\\.|[^"\\])*"|\$\([^()]*\)|`[^`]*`|[^\s\\'"`;&|<>()])+""", re.DOTALL
@@ -102,6 +113,11 @@ _DATA_FILE = re.compile(
     r"\.(?:[ct]sv|txt|jsonl?|parquet|arrow|np[yz]|h5|hdf5|tfrecords?|tar|jpe?g|png|tiff?|webp|wav|flac|mp[34])(?:\.gz|\.zst)?$",
     re.IGNORECASE,
 )
+_GLOB_PIECE = re.compile(
+    r"(?P<folders>(?<![^/])(?:\*\*(?:/|$))+)|\[(?P<negation>[!^]?)(?P<members>]?(?:\[:\w+:]|\\.|[^]\\])*)]|\*+|\\?.", re.DOTALL
+)
+_POSIX_CLASSES = {"alnum": "a-zA-Z0-9", "alpha": "a-zA-Z", "digit": "0-9", "lower": "a-z", "upper": "A-Z", "xdigit": "0-9a-fA-F"}
+_POSIX_CLASSES.update(blank=r" \t", cntrl=r"\0-\x1f\x7f", graph="!-~", print=" -~", punct=r"!-/:-@\[-`{-~", space=r" \t-\r")
 _DEFAULT_SECRETS = ("VOLUME_PASSWORD", "REGISTRY_PASSWORD", "AZURE_BATCHAI_STORAGE_KEY")
 _NUMBER = r"[-+]?(?:(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?|nan\b|inf\b)"
 _VOTE_SECONDS = 1
@@ -322,7 +338,7 @@ class Mesh:
 
         `properties` are those of a job file, also in snake case: name, nodes, gpus, checkpoint, inputs_from and so on.
         With workdir=None, no code is uploaded. With command=None, a toolkit such as custom_mpi_settings takes its place.
-        `data` takes only data sets from `gpumesh data put`.
+        An entry of `data` with `upload` names a folder or file in `workdir`, which is sent as a data set.
         With require_environment=False, the job runs even if its nodes lack this program's venv or conda environment.
         """
         job = _to_job_file({**properties, "command": command}, env or {})
@@ -335,21 +351,14 @@ class Mesh:
         names = [secret["name"] for secret in secrets if isinstance(secret, dict) and len(secret) == 1]
         if isinstance(secrets, dict):
             names = [name for name, value in secrets.items() if value is None and os.environ.get(name)]
-        attached: dict[str, Any] = {"secrets": {name: os.environ[name] for name in names if name in os.environ}}
+        own = {name: os.environ[name] for name in names if name in os.environ}
         if isinstance(secrets, dict):
             # In the file, a password could be taken for a reference.
             exact = {name: value for name, value in secrets.items() if isinstance(value, str) and "$" in value}
-            attached["secrets"].update(exact)
+            own.update(exact)
             job["secrets"] = {**secrets, **dict.fromkeys(exact)}
-        if not job.keys() & {"image", "containerSettings", "setup"}:
-            attached.update(self._find_environment(job, require_environment))
-        if workdir is not None:
-            folder = Path(workdir).expanduser().resolve(strict=True)
-            attached["code"] = {**self._upload(folder, _list_data_paths(job), job), "folder": str(folder)}
-            commit = _git(folder, "rev-parse", "--verify", "HEAD")
-            if commit:
-                attached["git"] = {"commit": commit.strip(), "dirty": bool(_git(folder, "status", "-s", "-uno"))}
-        return self._submit("SubmitJob", "jobFile", job, **attached)
+        environment = self._find_environment(job, require_environment)
+        return self._submit("SubmitJob", _to_json(job), job, workdir, secrets=own, **environment)
 
     def metrics(self, job: int | str, name: str) -> list[float]:
         """The values that the job's newest attempt has printed so far, as in `loss=0.31` or `'loss': 0.31`."""
@@ -365,9 +374,19 @@ class Mesh:
                 return values
         return []
 
-    def submit(self, job: str | Path | Mapping[str, Any], secrets: Mapping[str, str] | None = None) -> int:
-        """Queues a job and returns its number. `job` is a job file: a dictionary, a Path, or YAML or JSON."""
-        return self._submit("SubmitJob", "jobFile", job, secrets=secrets or {})
+    def submit(
+        self,
+        job: str | Path | Mapping[str, Any],
+        secrets: Mapping[str, str] | None = None,
+        *,
+        require_environment: bool = True,
+    ) -> int:
+        """Queues a job and returns its number. `job` is a job file: a dictionary, a Path, or YAML or JSON.
+
+        A `workdir` such as `.` and the `data` with `upload` are uploaded. Relative paths start at the working directory.
+        A job with such a `workdir` gets this program's venv or conda environment, as in run().
+        """
+        return self._submit_file("SubmitJob", job, secrets, require_environment)
 
     def job(self, job: int | str) -> dict[str, Any]:
         """The job as it is now: a dictionary with state, reason, exitCode, attempts and more."""
@@ -483,9 +502,15 @@ class Mesh:
             part.unlink(missing_ok=True)
         return to
 
-    def create_sweep(self, sweep: str | Path | Mapping[str, Any]) -> int:
-        """Submits a sweep and returns its number. `sweep` is a sweep file: a dictionary, a Path, or YAML or JSON."""
-        return self._submit("CreateSweep", "sweepFile", sweep)
+    def create_sweep(
+        self,
+        sweep: str | Path | Mapping[str, Any],
+        secrets: Mapping[str, str] | None = None,
+        *,
+        require_environment: bool = True,
+    ) -> int:
+        """Like submit(), for a sweep file. Returns the sweep's number."""
+        return self._submit_file("CreateSweep", sweep, secrets, require_environment)
 
     def sweep(self, sweep: int, ranked: int = 10) -> dict[str, Any]:
         """The sweep as it is now: a dictionary with trialsByState, bestJobId, the best trials in ranking, and more."""
@@ -621,15 +646,17 @@ class Mesh:
                     raise
 
     def _find_environment(self, job, is_required):
-        """The venv or conda environment of this program, if the pool's nodes have it."""
+        """The venv or conda environment of this program, if the job may use it and the pool's nodes have it."""
+        plain = [one for one in _list_programs(job) if not one.keys() & {"image", "containerSettings", "setup"}]
         kind = "conda" if Path(sys.prefix, "conda-meta").is_dir() else "venv" if sys.prefix != sys.base_prefix else None
-        if kind is None:
+        if kind is None or not plain:
             return {}
-        pool = job.get("pool", "default")
-        nodes = [one["name"] for one in self.call("ListNodes")["nodes"] if one["pool"] == pool and one["state"] != "lost"]
+        pools = [one.get("pool", "default") for one in plain]
+        nodes = [one["name"] for one in self.call("ListNodes")["nodes"] if one["pool"] in pools and one["state"] != "lost"]
         if nodes and not self.call("FindFolder", path=sys.prefix + "/bin", nodes=nodes[:64], listsSilent=True)["lacking"]:
             return {"pythonEnvironment": {"kind": kind, "prefix": sys.prefix}}
-        commands = [call for _, call in _split_commands(job.get("command") or "python3") if not _is_basic(call[0])]
+        lines = [line for one in plain for line in _list_command_lines(one) or ["python3"]]
+        commands = [call for line in lines for _, call in _split_commands(line) if not _is_basic(call[0])]
         if not is_required or not commands:
             return {}
         lack = f"the job cannot use {sys.prefix}, which its nodes may lack"
@@ -637,56 +664,95 @@ class Mesh:
         # Only conda's base has this folder.
         if not Path(sys.prefix, "condabin").is_dir() and _may_use_environment(commands, sys.prefix):
             raise GpumeshError("failed_precondition", f"{lack}: {cure}")
-        warnings.warn(f"{lack}: give setup or image", stacklevel=3)
+        _warn(f"{lack}: give setup or image")
         return {}
 
-    def _upload(self, folder, data_paths=(), job=None):
-        """Sends the chunks that the leader lacks, again if another leader takes over."""
-
-        def put(*messages):
-            body = "\n".join(json.dumps(one, default=lambda data: base64.b64encode(data).decode()) for one in messages)
-            return self._ask("PutContent", body, "application/json", json.load)
-
-        with tempfile.TemporaryFile() as archive:
-            _require_inputs(folder, job or {}, *_pack(folder, archive, data_paths))
-            archive.seek(0)
-            chunks = iter(lambda: archive.read(_CHUNK_BYTES), b"")
-            offers = [{"digest": hashlib.sha256(chunk).digest()} for chunk in chunks]
-            while wanted := [nth for nth, reply in enumerate(put(*offers)) if reply["wanted"]]:
-                for nth in wanted:
-                    archive.seek(nth * _CHUNK_BYTES)
-                    try:
-                        put(offers[nth], {"data": archive.read(_CHUNK_BYTES)})
-                    except GpumeshError:
-                        # The leader refuses a chunk that it has since got, from a parallel call or a repeat of this one.
-                        if put(offers[nth])[0]["wanted"]:
-                            raise
-            return put(*offers, {"complete": True})[-1]["stored"]
-
-    def _submit(self, method, field, file, **request):
+    def _submit_file(self, method, file, secrets, require_environment):
         if isinstance(file, os.PathLike):
             file = _read_text(Path(file).expanduser())
-        request[field] = file if isinstance(file, str) else _to_json(file)
-        reply = self.call(method, requestId=str(uuid.uuid4()), **request)
-        # Only the mesh can parse the file, so the environment gives only the secrets that the mesh asks for.
-        faults = {fault["found"] for fault in reply["faults"]}
-        named = {*filter(os.environ.get, [*re.findall(r"[-\w]+", request[field]), *_DEFAULT_SECRETS])}
-        own = {name: os.environ[name] for name in named if any(f"no secret {name} " in f"{one} " for one in faults)}
-        if own:
-            request["secrets"] = {**own, **request.get("secrets", {})}
-            reply = self.call(method, requestId=str(uuid.uuid4()), **request)
-        if reply["faults"]:
-            raise JobRefused(reply["faults"])
+        parsed = self._parse(file if isinstance(file, str) else _to_json(file))
+        job, workdir = json.loads(parsed["jobJson"]), parsed.get("workdir")
+        environment = {} if workdir is None else self._find_environment(job, require_environment)
+        return self._submit(method, parsed["file"], job, workdir, secrets=dict(secrets or {}), **environment)
+
+    def _parse(self, text):
+        """The reply of ParseFile. A file that names nothing of this machine needs no such call."""
+        if re.search(r"\b(?:workdir|upload)\b", text):
+            try:
+                return self.call("ParseFile", file=text)
+            except GpumeshError as error:
+                # A leader of release 0.8.0 takes a file without local folders, and refuses any other.
+                if error.code != "unimplemented":
+                    raise
+        return {"file": text, "jobJson": "{}"}
+
+    def _submit(self, method, text, job, workdir, **request):
+        """Submits the text of a job file or a sweep file. `job` has the properties that decide what is uploaded with it."""
+        request["jobFile" if method == "SubmitJob" else "sweepFile"] = text
+        named = {*filter(os.environ.get, [*re.findall(r"[-\w]+", text), *_DEFAULT_SECRETS])}
+        project = _find_project(workdir)
+        data = {path: _find_data(project, path) for path, is_local in _find_project_data(job).items() if is_local}
+        if workdir is not None or data:
+            # An upload may take long, so the mesh checks the job first, and all folders are listed before one is sent.
+            if workdir is not None:
+                request.update(_read_commit(project), code={**_PLACEHOLDER, "folder": str(project)})
+            folders = [{"path": path, "content": _PLACEHOLDER, "isFile": source.is_file()} for path, source in data.items()]
+            if folders:
+                request["uploadedData"] = {"folders": folders}
+            _call_with_secrets(functools.partial(self._dry_run, method), request, named)
+            code = None if workdir is None else _list_code(project, job)
+            for folder, listing in zip(folders, [_list_data(source) for source in data.values()]):
+                folder["content"] = self._upload(listing)
+            if code is not None:
+                request["code"].update(self._upload(code))
+        reply = _call_with_secrets(functools.partial(self.call, method), request, named)
         if reply.get("warning"):
-            warnings.warn(reply["warning"], stacklevel=3)
-        unsent = named - request.get("secrets", {}).keys()
-        if unsent and method == "SubmitJob" and re.search("secret|credentials", request[field]):
+            _warn(reply["warning"])
+        unsent = named - request["secrets"].keys()
+        if unsent and method == "SubmitJob" and re.search("secret|credentials", text):
             stored = re.findall(r'"kept":"([^"]+)"', self.job(reply["jobId"])["specJson"])
             for name in unsent.intersection(stored):
                 cure = f"for your environment's, give run(secrets={{'{name}': None}}), or use gpumesh job submit"
-                warnings.warn(f"the job gets the mesh's secret {name}; {cure}", stacklevel=3)
+                _warn(f"the job gets the mesh's secret {name}; {cure}")
         self._submitted.add(reply["jobId"])
         return reply["jobId"]
+
+    def _dry_run(self, method, **request):
+        call = {"submitJobs": {"jobs": [request]}} if method == "SubmitJob" else {"createSweep": request}
+        return self.call("DryRun", **call)["jobs"][0]
+
+    def _upload(self, listing):
+        """Stores the listed files as a tar file, and returns its Content. Starts over if another leader takes over."""
+        while True:
+            digests, chunks = [], _show_progress(_pack(listing.entries), listing)
+            while batch := list(itertools.islice(chunks, _CHUNKS_PER_OFFER)):
+                digests += self._put_chunks(batch)
+            offers = [{"digest": digest} for digest in digests]
+            if len(digests) > _DIGESTS_MAX:
+                lists = [b"".join(digests[at : at + _DIGESTS_MAX]) for at in range(0, len(digests), _DIGESTS_MAX)]
+                offers = [{"digestList": digest} for digest in self._put_chunks(lists)]
+            try:
+                return self._put(*offers, {"complete": True})[-1]["stored"]
+            except GpumeshError:
+                if not any(reply["wanted"] for reply in self._put(*offers)):
+                    raise
+
+    def _put_chunks(self, chunks):
+        """Sends those that the leader lacks, and returns the digests of all."""
+        offers = [{"digest": hashlib.sha256(chunk).digest()} for chunk in chunks]
+        for offer, chunk, reply in zip(offers, chunks, self._put(*offers)):
+            try:
+                if reply["wanted"]:
+                    self._put(offer, {"data": chunk})
+            except GpumeshError:
+                # The leader refuses a chunk that it has since got, from a parallel call or a repeat of this one.
+                if self._put(offer)[0]["wanted"]:
+                    raise
+        return [offer["digest"] for offer in offers]
+
+    def _put(self, *messages):
+        body = "\n".join(json.dumps(one, default=lambda data: base64.b64encode(data).decode()) for one in messages)
+        return self._ask("PutContent", body, "application/json", json.load)
 
     def _log(self, job, attempt, command, stream, follow, on_gap):
         """The bytes of one log, each once, however often the connection breaks."""
@@ -818,11 +884,46 @@ def _to_job_file(properties, env):
     return job
 
 
-def _list_data_paths(job):
-    """The relative paths in `data`. The mesh reports a malformed entry."""
-    entries = job["data"] if isinstance(job.get("data"), list) else []
-    paths = [one.get("path") for one in entries if isinstance(one, dict)]
-    return [path for path in paths if isinstance(path, str) and not path.startswith("/")]
+def _call_with_secrets(call, request, named):
+    """Makes a submit or its dry run. The request gains those of the named variables that the mesh asks for as secrets."""
+    reply = call(requestId=str(uuid.uuid4()), **request)
+    faults = {fault["found"] for fault in reply["faults"]}
+    own = {name: os.environ[name] for name in named if any(f"no secret {name} " in f"{one} " for one in faults)}
+    if own:
+        request["secrets"] = {**own, **request["secrets"]}
+        reply = call(requestId=str(uuid.uuid4()), **request)
+    if reply["faults"]:
+        raise JobRefused(reply["faults"])
+    return reply
+
+
+def _warn(message):
+    """The warning names the line of the program that has called this module."""
+    frames = (frame for frame, _ in traceback.walk_stack(sys._getframe()))
+    warnings.warn(message, stacklevel=1 + sum(1 for _ in itertools.takewhile(lambda one: one.f_globals is globals(), frames)))
+
+
+# The next four functions skip malformed properties, which the mesh then reports.
+def _list_programs(job):
+    """The components, each with the job's properties as its defaults. A plain job is its only one."""
+    components = job["components"].values() if isinstance(job.get("components"), dict) else []
+    return [{**job, **one} for one in components if isinstance(one, dict)] or [job]
+
+
+def _list_command_lines(job):
+    lines = [one.get(name) for one in _list_programs(job) for name in ("setup", "command")]
+    return [line for line in lines if line and isinstance(line, (str, list))]
+
+
+def _list_data_sets(job):
+    return [one for one in job["data"] if isinstance(one, dict)] if isinstance(job.get("data"), list) else []
+
+
+def _find_project_data(job):
+    """The paths of data sets below the working directory, and for each whether this machine has to upload it."""
+    entries = [one for one in _list_data_sets(job) if isinstance(one.get("path"), str)]
+    paths = {posixpath.normpath(one["path"]): bool(one.get("upload")) for one in entries}
+    return {path: is_local for path, is_local in paths.items() if path.split("/")[0] not in ("", ".", "..")}
 
 
 def _to_json(value):
@@ -889,12 +990,14 @@ def _lines(pieces):
         yield line.decode("utf-8", "replace")
 
 
-def _git(folder, *words):
-    """None without git, and outside a checkout."""
+def _git(folder, *words, must_work=False):
+    """None without git, and outside a checkout. So is any other failure, unless git must work."""
     try:
-        done = subprocess.run(["git", *words], cwd=folder, capture_output=True, check=False)
+        done = subprocess.run(["git", *words], cwd=folder, env={**os.environ, "LC_ALL": "C"}, capture_output=True, check=False)
     except FileNotFoundError:
         return None
+    if must_work and done.returncode != 0 and b"not a git repository" not in done.stderr:
+        raise ValueError(f"git cannot list the files of {folder}: {os.fsdecode(done.stderr).strip()}")
     return os.fsdecode(done.stdout) if done.returncode == 0 else None
 
 
@@ -975,44 +1078,185 @@ def _resolve_links(links, node, path):
     return "/".join(walked)
 
 
-def _pack(folder, file, data_paths):
-    """Writes a tar file, without the paths whose place data sets take. The same files give the same bytes.
+def _find_project(workdir):
+    """The real path of the folder in which the job's code and data are."""
+    folder = Path("." if workdir is None else workdir).expanduser().resolve()
+    if not folder.is_dir():
+        raise FileNotFoundError(f"workdir {workdir}: there is no folder {folder}. A relative path starts at {Path.cwd()}")
+    return folder
 
-    Returns the relative paths of the files that git's rules have let in, and of the entries that they have left out.
-    """
-    by_git, first_names = {True: [], False: []}, {}
-    top = Path((_git(folder, "rev-parse", "--show-toplevel") or "/").rstrip("\n"))
-    rules = [rule for above in reversed(folder.parents) if above not in top.parents for rule in _read_rules(above)]
-    with tarfile.open(fileobj=file, mode="w", format=tarfile.GNU_FORMAT) as archive:
-        for path in _walk(folder, rules, _ignored_by_git(folder), False, by_git):
-            if any(folder / data in (path, *path.parents) for data in data_paths):
+
+def _find_data(project, path):
+    source = project / path
+    if not source.is_dir() and not source.is_file():
+        raise FileNotFoundError(f"data: there is no folder or regular file {source}")
+    if source.parent.resolve() != source.parent:
+        raise ValueError(f"data: {source} is below a link; upload that link, and not a path in it")
+    if _is_credential(source.resolve()) or _is_credential(source.resolve().parent):
+        raise ValueError(f"data: {source} is among the keys of ssh or gpumesh; to give a job a key, use secrets")
+    return source
+
+
+def _read_commit(folder):
+    commit = _git(folder, "rev-parse", "--verify", "HEAD")
+    return {"git": {"commit": commit.strip(), "dirty": bool(_git(folder, "status", "-s", "-uno"))}} if commit else {}
+
+
+def _list_code(folder, job):
+    """The job's copy of the folder, without the paths whose place data sets take."""
+    words = [word for line in _list_command_lines(job) for words, _ in _split_commands(line) for word in words]
+    named = {os.path.normpath(folder / path) for word in words for path in (word, word.partition("=")[2]) if path}
+    listing = _Listing(folder, is_code=True, without={folder / path for path in _find_project_data(job)}, named=named)
+    rules = _find_rules(folder)
+    listing.walk(folder, rules)
+    if rules.inherited and not listing.entries:
+        _warn(f"the copy is empty: a rule of {rules.inherited} excludes the whole folder {folder}")
+    _require_inputs(folder, job, listing.sent_by_git, listing.ignored_by_git)
+    return listing
+
+
+def _list_data(source):
+    """A folder or file of a project. Git has no say, nor has a rule that excludes the whole folder, as `data/*` does."""
+    if source.is_file():
+        listing = _Listing(source.parent)
+        listing.add(source.name, source.resolve())
+        return listing
+    # No file has this name, so only a pattern for all names matches it.
+    way = [*(_to_match(one, True) for one in (source, *source.parents)), _to_match(source / ("\0" * 256), False)]
+    kept = [one for one in _find_rules(source.parent).own if one.includes or not any(map(one.matches, way))]
+    listing = _Listing(source)
+    listing.walk(source, _Rules(uses_git=False, own=tuple(kept)).add_files(source, None))
+    return listing
+
+
+class _Listing:
+    """The entries of one upload, by the rules of the CLI's files-of-folder.ts."""
+
+    def __init__(self, root, is_code=False, without=(), named=()):
+        """`without` are paths to leave out. `named` are those of the job's commands, which get fewer rules."""
+        self.root = root
+        self.entries = []  # each a name in the upload, and a path
+        self.bytes = 0
+        # The names of the files that git's rules let in, and of the entries that they leave out.
+        self.sent_by_git, self.ignored_by_git = [], []
+        self._is_code, self._without, self._named = is_code, without, named
+        self._real_root = root.resolve()
+        self._counts = {"files": 0, "folders": 0}
+
+    def walk(self, folder, rules):
+        """Lists all below the folder that its _Rules leave in."""
+        above = "" if folder == self.root else folder.relative_to(self.root).as_posix() + "/"
+        for entry in sorted(os.scandir(folder), key=lambda entry: entry.name):
+            name = unicodedata.normalize("NFC", entry.name) if sys.platform == "darwin" else entry.name
+            path, is_folder = folder / name, entry.is_dir(follow_symlinks=False)
+            if name in (".git", ".DS_Store") or name.startswith(".gpumesh-probe-") or path in self._without:
                 continue
-            entry, found = tarfile.TarInfo(path.relative_to(folder).as_posix()), path.lstat()
-            entry.mode = found.st_mode & 0o777
-            if path.is_symlink():
-                if folder not in (path.resolve(), *path.resolve().parents):
-                    raise ValueError(f"{path} leads outside the folder: put its name into .gpumeshignore")
-                entry.type, entry.linkname = tarfile.SYMTYPE, os.path.relpath(path.resolve(), path.parent)
-                archive.addfile(entry)
-            elif path.is_dir():
-                entry.type = tarfile.DIRTYPE
-                archive.addfile(entry)
-            elif path.is_file() and (found.st_dev, found.st_ino) in first_names:
-                entry.type, entry.linkname = tarfile.LNKTYPE, first_names[found.st_dev, found.st_ino]
-                archive.addfile(entry)
-            elif path.is_file():
-                if found.st_nlink > 1:
-                    first_names[found.st_dev, found.st_ino] = entry.name
-                entry.size, entry.mtime = found.st_size, int(found.st_mtime)
-                if file.tell() + entry.size > _UPLOAD_BYTES_MAX:
-                    raise ValueError(f"with {path}, the upload exceeds 1 GiB: leave files out with .gpumeshignore")
-                with path.open("rb") as content:
-                    archive.addfile(entry, content)
-    is_data = re.compile("|".join(f"{re.escape(str(folder / data))}(?:/|$)" for data in data_paths) or "$^").match
-    return [
-        [path.relative_to(folder).as_posix() for path in by_git[is_out] if not is_data(str(path))]
-        for is_out in (False, True)
-    ]
+            text = _to_match(path, is_folder)
+            excluded_by = rules.find_exclusion(text)
+            if excluded_by and not (is_folder and excluded_by == "git" and rules.reaches_into(text)):
+                if excluded_by == "git":
+                    self.ignored_by_git.append(above + name)
+                if not self._is_code:
+                    _warn(f"a .gpumeshignore leaves files out of the data {self.root}")
+            elif is_folder and self._is_code and os.path.exists(path / ".gpumesh-fetched") and not self._is_named(path):
+                continue
+            elif _is_credential(path) or (_is_hidden_in_home(path) and not self._is_named(path)):
+                _warn("keys of ssh and gpumesh, and hidden files of your home folder, are not uploaded")
+            elif is_folder:
+                count = len(self.entries)
+                self.add(above + name, path)
+                self.walk(path, rules.enter(path))
+                if excluded_by and len(self.entries) == count + 1:
+                    self.entries.pop()
+            else:
+                self.add(above + name, path)
+                if _find_pattern(rules.own, text) is None:
+                    self.sent_by_git.append(above + name)
+
+    def add(self, name, path):
+        found = path.lstat()
+        if stat.S_ISLNK(found.st_mode) and self._real_root not in (path.resolve(), *path.resolve().parents):
+            raise ValueError(f"{path} leads outside the folder: put its name into .gpumeshignore")
+        self.entries.append((name, path))
+        self.bytes += found.st_size if stat.S_ISREG(found.st_mode) else 0
+        if self._is_code and self.bytes > _CODE_BYTES_MAX:
+            cure = "send large inputs as data with upload, or leave files out with .gpumeshignore"
+            raise ValueError(f"with {path}, the upload exceeds 1 GiB: {cure}")
+        kind = "folders" if stat.S_ISDIR(found.st_mode) else "files"
+        self._counts[kind] += 1
+        if self._counts[kind] > _FILES_MAX:
+            raise ValueError(f"{self.root} has more than {_FILES_MAX} {kind}: pack its files into archives, such as tar files")
+
+    def _is_named(self, path):
+        return any(f"{one}/".startswith(f"{path}/") for one in self._named)
+
+
+def _pack(entries):
+    """Yields the chunks of a tar file. The same files give the same chunks.
+
+    Names decide where a chunk begins, as in the CLI's block-cutter.ts. So an edit changes only the chunks of its file and of
+    a few neighbours, and a large file always begins a chunk.
+    """
+    chunk, first_names = bytearray(), {}
+    for name, path in entries:
+        entry = _describe_entry(name, path, first_names)
+        if entry is None:
+            continue
+        head = entry.tobuf(tarfile.GNU_FORMAT)
+        if chunk and zlib.crc32(os.fsencode(name)) % _CHUNK_BYTES_MEAN < len(head) + entry.size:
+            yield bytes(chunk)
+            chunk.clear()
+        for piece in itertools.chain([head], _read_entry(path, entry.size), [bytes(-entry.size % tarfile.BLOCKSIZE)]):
+            chunk += piece
+            while len(chunk) >= _CHUNK_BYTES_MAX:
+                yield bytes(chunk[:_CHUNK_BYTES_MAX])
+                del chunk[:_CHUNK_BYTES_MAX]
+    if chunk:
+        yield bytes(chunk)
+    yield bytes(2 * tarfile.BLOCKSIZE)  # the end of a tar file
+
+
+def _describe_entry(name, path, first_names):
+    """None for a socket, a pipe or a device. `first_names` remembers the files that have hard links."""
+    entry, found = tarfile.TarInfo(name), path.lstat()
+    entry.mode = found.st_mode & 0o777
+    if stat.S_ISLNK(found.st_mode):
+        entry.type, entry.linkname = tarfile.SYMTYPE, os.path.relpath(path.resolve(), path.parent.resolve())
+    elif stat.S_ISDIR(found.st_mode):
+        entry.type = tarfile.DIRTYPE
+    elif not stat.S_ISREG(found.st_mode):
+        return None
+    elif found.st_nlink > 1 and first_names.setdefault((found.st_dev, found.st_ino), name) != name:
+        entry.type, entry.linkname = tarfile.LNKTYPE, first_names[found.st_dev, found.st_ino]
+    else:
+        entry.size, entry.mtime = found.st_size, int(found.st_mtime)
+    return entry
+
+
+def _read_entry(path, size):
+    """Yields the first bytes of a file, which may grow meanwhile, as a log does. Raises OSError if it is overwritten."""
+    if size == 0:
+        return
+    with path.open("rb") as file:
+        before, left = os.fstat(file.fileno()), size
+        while piece := file.read(min(left, _CHUNK_BYTES_MAX)):
+            left -= len(piece)
+            yield piece
+        after = os.fstat(file.fileno())
+    if left or (after.st_mtime_ns != before.st_mtime_ns and after.st_size <= before.st_size):
+        raise OSError(f"{path} was changed during the upload; try again, or put its name into .gpumeshignore")
+
+
+def _show_progress(chunks, listing):
+    """Yields the chunks, and tells stderr now and then how far a long upload is."""
+    done, shown_at = 0, time.monotonic()
+    for chunk in chunks:
+        if time.monotonic() - shown_at > _PROGRESS_SECONDS:
+            amount = f"{min(done, listing.bytes) / 1e6:.0f} of {listing.bytes / 1e6:.0f} MB"
+            print(f"gpumesh: uploading {listing.root}: {amount}", file=sys.stderr, flush=True)
+            shown_at = time.monotonic()
+        done += len(chunk)
+        yield chunk
 
 
 def _split_commands(script):
@@ -1158,13 +1402,13 @@ def _require_inputs(folder, job, sent, ignored):
     def advise(path):
         return f"add the line !{to_pattern(path)}{'/**' * os.path.isdir(folder / path)} to {folder}/.gpumeshignore"
 
-    provided = {os.path.normpath(str(path)) for path in (job.get("checkpoint"), *_list_data_paths(job)) if path}
+    provided = {os.path.normpath(str(path)) for path in (job.get("checkpoint"), *_find_project_data(job)) if path}
     ignored = {path for path in ignored if not is_below(provided, path)}
-    mentions = list(_find_mentions(filter(None, (job.get("setup"), job.get("command"))), folder)) if ignored else []
+    mentions = list(_find_mentions(_list_command_lines(job), folder)) if ignored else []
     outputs = {path for paths, use, _ in mentions if use == "output" for path in paths}
     outputs -= {one for path in sent if is_data(path) for one in list_way(path)}
     is_first_job = not (job.get("after") or job.get("inputsFrom"))
-    rules, doubts = _read_rules(folder), []
+    own, doubts = _read_patterns(folder / ".gpumeshignore", folder), []
     for paths, use, may_be_made in mentions:
         named = {path for path in paths if use != "output" and not is_below(provided, path)}
         given = [path for path in sent if is_below(named, path) and is_shown(path)]
@@ -1172,7 +1416,7 @@ def _require_inputs(folder, job, sent, ignored):
         is_named_for_data = use == "input" or (use != "implied" and not any(map(_CODE.search, given)))
         needs_all = is_named_for_data if data_types else use == "input" and is_first_job and not may_be_made
         missing = [path for path in named if is_below(ignored, path)]
-        missing = [path for path in missing if not any(rule.fullmatch(f"{folder.as_posix()}/{path}/") for rule, _, _ in rules)]
+        missing = [path for path in missing if not any(one.matches(_to_match(folder / path, True)) for one in own)]
         inside = [path for path in ignored if is_below(named, os.path.dirname(path)) and is_shown(path)]
         inside = [path for path in inside if not _BY_PRODUCT.search(path) or not types or get_type(path) in types]
         for lost in filter(has_contents, sorted(missing + inside)):
@@ -1188,74 +1432,153 @@ def _require_inputs(folder, job, sent, ignored):
             doubts.append(path)
     if doubts := list(dict.fromkeys(doubts)):
         listed = ", ".join(doubts[:3]) + f" and {len(doubts) - 3} more" * (len(doubts) > 3)
-        warnings.warn(f"the copy lacks what git ignores: {listed}; to send one, {advise(doubts[0])}", stacklevel=4)
+        _warn(f"the copy lacks what git ignores: {listed}; to send one, {advise(doubts[0])}")
 
 
-def _ignored_by_git(folder):
-    words = ["ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory"]
-    if _git(folder, "check-ignore", "-q", "../" + folder.name) is not None:
-        # Git lists nothing inside a folder that it ignores as a whole. The rules above still hold for its files.
-        files = [above / ".gitignore" for above in reversed(folder.parents)]
-        words = [f"--work-tree={folder}", *words, *(f"--exclude-from={file}" for file in files if file.is_file())]
-    listed = _git(folder, *words)
-    if listed is None and any((above / ".git").exists() for above in (folder, *folder.parents)):
-        raise ValueError(f"git cannot list the ignored files of {folder}: try git status there")
-    return {folder / name for name in (listed or "").split("\0") if name}
-
-
-def _walk(folder, rules, ignored, is_ignored, decided):
-    """As in the CLI, .gpumeshignore decides first, and then git. `decided` lists git's choices by whether it ignores."""
-    rules = rules + _read_rules(folder)
-    # Git also names a folder that is not ignored itself, if all its entries are.
-    listed = {path.parent for path in ignored}
-    for name in sorted(os.listdir(folder)):
-        path = folder / (unicodedata.normalize("NFC", name) if sys.platform == "darwin" else name)
-        is_folder = path.is_dir() and not path.is_symlink()
-        text = path.as_posix() + "/" * is_folder
-        own = next((includes for pattern, includes, _ in reversed(rules) if pattern.fullmatch(text)), None)
-        if own is False or name in (".git", ".DS_Store") or os.path.exists(path / ".gpumesh-fetched"):
-            continue
-        by_git = own is None and (is_ignored or (path in ignored and path not in listed))
-        if not by_git and _is_secret(path):
-            warnings.warn("keys of ssh and gpumesh, and hidden files of your home folder, are not uploaded", stacklevel=1)
-            continue
-        if not by_git:
-            yield path
-        if is_folder and (not by_git or any(includes and start.startswith(text) for _, includes, start in rules)):
-            inner = _ignored_by_git(path) if (path / ".git").exists() else ignored
-            yield from _walk(path, rules, inner, by_git, decided)
-        elif own is None:
-            decided[by_git].append(path)
-
-
-def _is_secret(path):
+def _is_credential(path):
     """As in the CLI's credentials.ts."""
     if path.name == "client.key":
         return (path.parent / "context.json").exists()
     if path.name in ("identity", "raft", "http", "founding.json"):
         return all((path.parent / name).exists() for name in ("daemon.json", "identity/daemon.key"))
-    return path.name == ".ssh" or (path.name[0] == "." and str(path.parent) == os.path.realpath(os.path.expanduser("~")))
+    return path.name == ".ssh"
 
 
-def _read_rules(folder):
-    """For each line of its .gpumeshignore, as in gitignore(5): a pattern, whether it includes, and its own path."""
-    file, base, rules = folder / ".gpumeshignore", folder.as_posix().rstrip("/") + "/", []
-    for line in _read_text(file).splitlines() if file.is_file() else []:
-        includes = line.startswith("!")
-        glob = re.sub(r"(?<!\\) +$", "", line[includes:])
-        if not glob or line.startswith("#"):
-            continue
-        pieces = re.findall(r"(?<![^/])\*\*(?:/|$)|\\.|\[.[^]]*]|.", glob.strip("/"))
+def _is_hidden_in_home(path):
+    return path.name.startswith(".") and os.path.realpath(path.parent) == os.path.realpath(os.path.expanduser("~"))
+
+
+class _Rules(NamedTuple):
+    """The ignore rules for the entries of one folder, as in the CLI's ignore-rules.ts. Paths are from _to_match()."""
+
+    uses_git: bool = True
+    checkout: _Checkout | None = None
+    own: tuple[_Pattern, ...] = ()
+    of_git: tuple[_Pattern, ...] = ()
+    inherited: str | None = None  # the exclusion of the folder itself
+
+    def find_exclusion(self, path):
+        """Returns ".gpumeshignore", "git" or None. That file decides first, then git's index, then git's ignore files."""
+        if self.inherited == ".gpumeshignore":
+            return self.inherited
+        if own := _find_pattern(self.own, path):
+            return None if own.includes else ".gpumeshignore"
+        if self.checkout and path in self.checkout.tracked:
+            return None
+        of_git = _find_pattern(self.of_git, path)
+        return "git" if self.inherited or (of_git and not of_git.includes) else None
+
+    def reaches_into(self, folder):
+        """Whether a folder that git ignores may have a tracked file, or one that a `!pattern` spells out."""
+        is_tracked = self.checkout and folder in self.checkout.folders
+        return is_tracked or any(one.leads_through(folder) for one in self.own if one.includes)
+
+    def enter(self, folder):
+        """The rules of a subfolder."""
+        inherited = self.find_exclusion(_to_match(folder, True))
+        return self._replace(inherited=inherited).add_files(folder, _read_checkout(folder) if self.uses_git else None)
+
+    def add_files(self, folder, inner):
+        """Adds the folder's ignore files. `inner` is a checkout that begins there, and ends git's rules from above."""
+        checkout, of_git = inner or self.checkout, inner.excludes if inner else self.of_git
+        if checkout and not (folder / ".gitignore").is_symlink():
+            of_git += _read_patterns(folder / ".gitignore", folder, checkout.flags)
+        return self._replace(checkout=checkout, of_git=of_git, own=self.own + _read_patterns(folder / ".gpumeshignore", folder))
+
+
+def _find_rules(folder):
+    """Code obeys the folders above it too, up to the top of its checkout."""
+    checkout = _read_checkout(folder)
+    if checkout or folder == folder.parent:
+        return _Rules().add_files(folder, checkout)
+    return _find_rules(folder.parent).enter(folder)
+
+
+class _Checkout(NamedTuple):
+    tracked: set[str]  # files and submodules
+    folders: set[str]  # on the way to them
+    excludes: tuple[_Pattern, ...]  # of the ignore files outside the tree
+    flags: int  # for its patterns
+
+
+def _read_checkout(top):
+    """None unless the folder is the top of a checkout. Without git, or without its repository, nothing is tracked."""
+    if not os.path.exists(top / ".git"):
+        return None
+
+    def ask(words):
+        return _git(top, *words.split(), must_work=True) or ""
+
+    prefix, _, exclude = ask("rev-parse --show-prefix --git-path info/exclude").partition("\n")
+    if prefix:
+        return None
+    entries = [entry.split("\t", 1) for entry in ask("ls-files -z --stage").split("\0") if entry]
+    tracked = {_to_match(top / path, mode.startswith("160000")) for mode, path in entries}
+    parents = {posixpath.dirname(path) for _, path in entries}
+    folders = {_to_match(top / one, True) for path in parents for one in itertools.accumulate(path.split("/"), posixpath.join)}
+    flags = re.IGNORECASE if ask("config --bool --default=false core.ignoreCase") == "true\n" else 0
+    settings = os.environ.get("XDG_CONFIG_HOME") or os.path.expanduser("~/.config")
+    of_user = ask("config --path --default= core.excludesFile").rstrip() or f"{settings}/git/ignore"
+    files = of_user, exclude.rstrip("\n") or ".git/info/exclude"
+    return _Checkout(tracked, folders, tuple(one for file in files for one in _read_patterns(top / file, top, flags)), flags)
+
+
+class _Pattern:
+    """A line of an ignore file, as in gitignore(5)."""
+
+    def __init__(self, line, base, flags):
+        self.includes = line.startswith("!")
+        glob = line[self.includes :]
+        self._base, self._names = base, glob.strip("/").split("/")
         depth = "" if "/" in glob.rstrip("/") else "(?:.*/)?"
-        pattern = re.escape(base) + depth + "".join(map(_translate, pieces)) + "(?<!/)/" + "?" * (glob[-1] != "/")
-        rules.append((re.compile(pattern, re.DOTALL), includes, base + glob.lstrip("/")))
-    return rules
+        self.matches = _compile_glob(base, depth, glob.strip("/"), "/" if glob.endswith("/") else "/?", flags)
+
+    def leads_through(self, folder):
+        """Whether it spells out a path through the folder, as `!data/small.csv` does for `data/`."""
+        below = folder[len(self._base) :].split("/")[:-1]
+        if self._names[0] == "**" or (len(self._names) <= len(below) and "**" not in self._names):
+            return False
+        start = "/".join(self._names[: min(len(below), len(self._names) - 1)])
+        return bool(_compile_glob(self._base, "", start, "/.*", 0)(folder))
+
+
+def _find_pattern(patterns, path):
+    """The one that decides, or None."""
+    return next((one for one in reversed(patterns) if one.matches(path)), None)
+
+
+def _read_patterns(file, folder, flags=0):
+    """The patterns are relative to `folder`."""
+    data = file.read_bytes() if file.is_file() else b""
+    text = data.decode(json.detect_encoding(data), "surrogateescape").replace("\ufeff", "")
+    # Between line feeds, a carriage return can be part of a name: macOS has "Icon\r".
+    lines = re.split(r"\r?\n" if "\n" in text.rstrip() else r"[\r\n]", text.encode("utf-8", "surrogateescape").decode("latin1"))
+    lines = [re.sub(r"(\\.)| +$", r"\1", line) for line in lines if not line.startswith("#")]
+    return tuple(_Pattern(line, _to_match(folder, True), flags) for line in lines if not re.fullmatch("!?/*", line))
+
+
+def _to_match(path, is_folder):
+    """The absolute path as patterns see it: with one character for each byte, as in git, and a slash after a folder."""
+    return os.fsencode(path.as_posix()).decode("latin1").rstrip("/") + "/" * is_folder
+
+
+def _compile_glob(base, start, glob, end, flags):
+    """A function that matches whole paths. `start` and `end` are regular expressions around the glob."""
+    pattern = re.escape(base) + start + _GLOB_PIECE.sub(_translate, glob) + "(?<!/)" + end
+    try:
+        return re.compile(pattern, re.DOTALL | re.ASCII | flags).fullmatch
+    except re.error:  # a range such as [z-a]
+        return lambda _: None
 
 
 def _translate(piece):
-    if piece.startswith("[") and len(piece) > 1:
-        return "(?!/)" + re.sub(r"^\[!", "[^", piece)
-    return {"**/": "(?:.*/)?", "**": ".+", "*": "[^/]*", "?": "[^/]"}.get(piece, re.escape(piece[-1]))
+    if piece["folders"]:
+        return "(?:.*/)?" if piece[0].endswith("/") else ".+"
+    if piece["members"]:
+        parts = re.findall(r"(?s)\[:(\w+):]|(-)|\\?(.)", piece["members"])
+        members = "".join(_POSIX_CLASSES.get(name, dash) or re.escape(other) for name, dash, other in parts)
+        return "(?!/)[" + "^" * len(piece["negation"]) + members + "]"
+    return {"*": "[^/]*", "?": "[^/]", "[": "(?!)"}.get(piece[0][0], re.escape(piece[0][-1]))
 
 
 class _Training:

@@ -49,7 +49,7 @@ function findObstacle(
   if (one.upload && (one.content === undefined || !isInProject(one)))
     return {
       found: "no uploaded folder",
-      allowed: `a relative path, the same in all trials of a sweep, in a job that the gpumesh command submits. From Python or the API, leave out upload, and store the folder first: gpumesh data put ${one.name} ${shellWord(one.path ?? "FOLDER")}`,
+      allowed: `a relative path, the same in all trials of a sweep, in a job that the gpumesh command or the Python client submits. From the API, leave out upload, and store the folder first: gpumesh data put ${one.name} ${shellWord(one.path ?? "FOLDER")}`,
     };
   if (!isInProject(one)) return null;
   const { path } = one;

@@ -1,9 +1,9 @@
 // Needs: python
 import { execFile } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { createServer } from "node:https";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, assert, beforeAll, expect, it, onTestFinished } from "vitest";
 import { portIdentity } from "../../../daemon/installer/port-identity.ts";
@@ -129,6 +129,66 @@ it("a folder's whole path goes before a deeper file or link of its name", async 
   expect(said).toBe(
     "code/best code/model code/step-2 code/pre/step-1 code/model/tok None None\ninvalid_argument\n",
   );
+});
+
+it("a job file brings its folder and its data, without the files that are ignored", async () => {
+  const files = {
+    "job.yaml": [
+      "workdir: src",
+      "slots: 1",
+      "command: find -L . -type f | sort | xargs grep ''",
+      "data: [{ name: images, path: ./images/, upload: true }, { name: tokens, path: tokens.bin, upload: true }]",
+    ].join("\n"),
+    "sweep.yaml":
+      "name: s\nparameters: { n: { values: [1] } }\njob: { workdir: src, slots: 1, command: cat train.py }",
+    ".gitignore": "images/\n*.log\n*.bin",
+    ".gpumeshignore": "*.tmp",
+    "src/train.py": "code",
+    "src/old.log": "left out",
+    "src/tokens.bin": "tokens",
+    "src/images/cat.log": "cat",
+    "src/images/dog.tmp": "left out",
+  };
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(mesh.dir, "whole", name)), { recursive: true });
+    writeFileSync(join(mesh.dir, "whole", name), text);
+  }
+  const said = await python(
+    "from pathlib import Path",
+    "os.chdir('whole'); os.system('git init -q')",
+    "gpumesh._DIGESTS_MAX = 1",
+    "job, sweep = mesh.submit(Path('job.yaml')), mesh.create_sweep(Path('sweep.yaml'))",
+    "print(*mesh.logs(job), mesh.wait(job)['state'], *mesh.logs(sweep + 1))",
+  );
+  expect(said).toBe("./images/cat.log:cat ./tokens.bin:tokens ./train.py:code succeeded code\n");
+});
+
+it("a job file with a fault or a missing folder is refused before anything is sent", async () => {
+  const said = await python(
+    "mesh._upload = None",
+    "data = lambda path: {'data': [{'name': 'a', 'path': path, 'upload': True}]}",
+    "for more in ({'workdir': '.', 'gpu': 1}, {'workdir': 'lacking'}, data('lacking'), data('../up'), data('/etc')):",
+    "    try: mesh.submit({'command': 'true', 'slots': 1, **more})",
+    "    except (gpumesh.JobRefused, FileNotFoundError) as error: print(str(error).split(':')[0])",
+  );
+  expect(said.split("\n")).toEqual(["gpu", "workdir lacking", "data", "data[0].path", "data[0].path", ""]);
+});
+
+it("after an edit, only the chunk around the edited file is sent", async () => {
+  const said = await python(
+    "os.mkdir('edited')",
+    "for nth in range(400): open(f'edited/{nth:03}.py', 'wb').write(os.urandom(10_000))",
+    "sizes, put = [], mesh._put",
+    "mesh._put = lambda *messages: sizes.extend(len(one.get('data', '')) for one in messages) or put(*messages)",
+    "for lines in (0, 0, 100):",
+    "    with open('edited/000.py', 'a') as file: file.write('print(1)\\n' * lines)",
+    "    mesh.submit('{workdir: edited, command: ls, slots: 1, hold: true}')",
+    "    print(sum(sizes)); sizes.clear()",
+  );
+  const [first, unchanged, edited] = said.split("\n").map(Number);
+  expect(first).toBeGreaterThan(4_000_000);
+  expect(unchanged).toBe(0);
+  expect(edited).toSatisfy((bytes: number) => bytes > 10_000 && bytes < 500_000);
 });
 
 it("each node lists its own HTTPS port, if it has one", async () => {

@@ -10,7 +10,6 @@ import gpumesh
 token = json.loads(Path("~/token.json").expanduser().read_text())
 mesh = gpumesh.connect(token["url"], token["token"], token["caFile"])
 file = json.loads(sys.argv[1])
-method, field = ("CreateSweep", "sweepFile") if "parameters" in file else ("SubmitJob", "jobFile")
-# The client's run() would upload too, but takes neither launchers nor sweeps.
-code = mesh._upload(Path.cwd())
-print(mesh._submit(method, field, file, code=code, secrets={"SALT": os.environ["SALT"]}))
+method = "CreateSweep" if "parameters" in file else "SubmitJob"
+# The client's submit() would upload too, but only for a file with a relative workdir.
+print(mesh._submit(method, json.dumps(file), {}, Path.cwd(), secrets={"SALT": os.environ["SALT"]}))

@@ -1,11 +1,14 @@
 import { execFileSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
+import { filesOfFolder, type ListOptions } from "./files-of-folder.ts";
 import { ENVIRONMENT_USES, LAYOUTS, makeProject } from "./layouts.fixture.ts";
 
 /** Gives each row to the Python function `decide`. */
 function decideInPython(decide: string, rows: readonly unknown[]): readonly string[] {
-  const program = `import gpumesh, io, json, pathlib, sys, warnings
+  const program = `import gpumesh, json, pathlib, sys, warnings
 ${decide}
 print(json.dumps([decide(*row) for row in json.load(sys.stdin)]))`;
   const cwd = join(import.meta.dirname, "../../../../clients/python");
@@ -17,7 +20,7 @@ it("the Python client refuses the same uploads as the CLI, and warns of the othe
   const decide = `def decide(folder, command):
     folder = pathlib.Path(folder).resolve()
     with warnings.catch_warnings(record=True) as said:
-        try: gpumesh._require_inputs(folder, {"command": command}, *gpumesh._pack(folder, io.BytesIO(), ()))
+        try: gpumesh._list_code(folder, {"command": command})
         except gpumesh.GpumeshError: return "refuse"
     return "note" if said else "upload"`;
   const found = decideInPython(
@@ -27,6 +30,50 @@ it("the Python client refuses the same uploads as the CLI, and warns of the othe
   const agrees = (outcome: string, nth: number): boolean =>
     found[nth] === outcome || (outcome === "upload" && found[nth] === "note");
   expect(LAYOUTS.filter(([outcome], nth) => !agrees(outcome, nth))).toEqual([]);
+});
+
+it("the Python client lists the same files as the CLI, as code and as data", async () => {
+  const path = (names: readonly string[]) =>
+    fc.array(fc.constantFrom(...names), { minLength: 1, maxLength: 3 }).map((all) => all.join("/"));
+  const rule = fc
+    .tuple(
+      fc.constantFrom("", "!", "!", "/", "!/"),
+      path(["a", "b", "a", "*", "**", "*.py", "[ab]"]),
+      fc.constantFrom("", "", "/"),
+    )
+    .map((parts) => parts.join(""));
+  const rules = fc.array(rule, { maxLength: 3 }).map((lines) => lines.join("\n"));
+  const places = [".gitignore", "a/.gitignore", ".gpumeshignore", "a/.gpumeshignore"];
+  const folders = ["", "a/", "b/", "a/a/", "a/b/", "b/a/", "a/b/a/"];
+  const samples = await fc.sample(fc.tuple(...places.map(() => rules)), { seed: 1, numRuns: 20 });
+  const cases = samples.map((texts) => {
+    const project = makeProject(folders.map((folder) => `${folder}x.py ${folder}y`).join(" "));
+    for (const [nth, place] of places.entries()) writeFileSync(join(project, place), texts[nth] ?? "");
+    return { project, texts };
+  });
+  const decide = `gpumesh._require_inputs = lambda *_: None
+def decide(folder):
+    folder = pathlib.Path(folder).resolve()
+    listings = gpumesh._list_code(folder, {}), gpumesh._list_code(folder / "a", {}), gpumesh._list_data(folder / "a")
+    return " | ".join(" ".join(name for name, path in one.entries if not path.is_dir()) for one in listings)
+warnings.simplefilter("ignore")`;
+  const list = (folder: string, options?: ListOptions): string =>
+    filesOfFolder(folder, options)
+      .files.flatMap(({ type, path: name }) => (type === "directory" ? [] : [name]))
+      .join(" ");
+  const asData = { isDataSet: true, isInProject: true };
+  const found = decideInPython(
+    decide,
+    cases.map(({ project }) => [project]),
+  );
+  const differing = cases
+    .map(({ project, texts }, nth) => ({
+      texts,
+      python: found[nth],
+      cli: [list(project), list(join(project, "a")), list(join(project, "a"), asData)].join(" | "),
+    }))
+    .filter(({ python, cli }) => python !== cli);
+  expect(differing).toEqual([]);
 });
 
 it("the Python client needs its venv for the same commands as the CLI", () => {
