@@ -49,6 +49,7 @@ import uuid
 import warnings
 import zlib
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -81,6 +82,7 @@ _CHUNK_BYTES_MAX = 512 * 1024
 _DIGESTS_MAX = 16_384
 _CHUNK_BYTES_MEAN = 128 * 1024
 _CHUNKS_PER_OFFER = 64
+_CHUNKS_AT_ONCE = 4
 _PROGRESS_SECONDS = 10
 # The CLI has these limits in send-code.ts and manifest.ts.
 _CODE_BYTES_MAX = 1024**3
@@ -740,15 +742,18 @@ class Mesh:
     def _put_chunks(self, chunks):
         """Sends those that the leader lacks, and returns the digests of all."""
         offers = [{"digest": hashlib.sha256(chunk).digest()} for chunk in chunks]
-        for offer, chunk, reply in zip(offers, chunks, self._put(*offers)):
-            try:
-                if reply["wanted"]:
-                    self._put(offer, {"data": chunk})
-            except GpumeshError:
-                # The leader refuses a chunk that it has since got, from a parallel call or a repeat of this one.
-                if self._put(offer)[0]["wanted"]:
-                    raise
+        wanted = [pair for pair, reply in zip(zip(offers, chunks), self._put(*offers)) if reply["wanted"]]
+        with ThreadPoolExecutor(_CHUNKS_AT_ONCE) as pool:
+            list(pool.map(lambda pair: self._put_chunk(*pair), wanted))
         return [offer["digest"] for offer in offers]
+
+    def _put_chunk(self, offer, chunk):
+        try:
+            self._put(offer, {"data": chunk})
+        except GpumeshError:
+            # The leader refuses a chunk that it has since got, from a parallel call or a repeat of this one.
+            if self._put(offer)[0]["wanted"]:
+                raise
 
     def _put(self, *messages):
         body = "\n".join(json.dumps(one, default=lambda data: base64.b64encode(data).decode()) for one in messages)
