@@ -678,8 +678,8 @@ class Mesh:
         return self._submit(method, parsed["file"], job, workdir, secrets=dict(secrets or {}), **environment)
 
     def _parse(self, text):
-        """The reply of ParseFile. A file that names nothing of this machine needs no such call."""
-        if re.search(r"\b(?:workdir|upload)\b", text):
+        """The reply of ParseFile. A file that needs nothing from this machine needs no such call."""
+        if re.search(r"\b(?:workdir\b|upload\b|hf://)", text):
             try:
                 return self.call("ParseFile", file=text)
             except GpumeshError as error:
@@ -692,9 +692,12 @@ class Mesh:
         """Submits the text of a job file or a sweep file. `job` has the properties that decide what is uploaded with it."""
         request["jobFile" if method == "SubmitJob" else "sweepFile"] = text
         named = {*filter(os.environ.get, [*re.findall(r"[-\w]+", text), *_DEFAULT_SECRETS])}
-        project = _find_project(workdir)
-        data = {path: _find_data(project, path) for path, is_local in _find_project_data(job).items() if is_local}
-        if workdir is not None or data:
+        if any(str(one.get("from")).startswith("hf://") for one in _list_data_sets(job)):
+            request["secrets"] = {**_read_hub_login(), **request["secrets"]}
+        uploaded = [path for path, is_local in _find_project_data(job).items() if is_local]
+        if workdir is not None or uploaded:
+            project = _find_project(workdir)
+            data = {path: _find_data(project, path) for path in uploaded}
             # An upload may take long, so the mesh checks the job first, and all folders are listed before one is sent.
             if workdir is not None:
                 request.update(_read_commit(project), code={**_PLACEHOLDER, "folder": str(project)})
@@ -900,6 +903,17 @@ def _call_with_secrets(call, request, named):
     if reply["faults"]:
         raise JobRefused(reply["faults"])
     return reply
+
+
+def _read_hub_login():
+    """The user's token for the Hugging Face hub, and its mirror, as in the CLI's hub-login.ts."""
+    get = os.environ.get
+    home = get("HF_HOME") or os.path.join(get("XDG_CACHE_HOME") or "~/.cache", "huggingface")
+    token = get("HF_TOKEN") or get("HUGGING_FACE_HUB_TOKEN") or ""
+    if not token:
+        with contextlib.suppress(FileNotFoundError):
+            token = Path(get("HF_TOKEN_PATH") or os.path.join(home, "token")).expanduser().read_text()
+    return {name: value for name, value in (("HF_TOKEN", token.strip()), ("HF_ENDPOINT", get("HF_ENDPOINT"))) if value}
 
 
 def _warn(message):
@@ -1112,10 +1126,10 @@ def _list_code(folder, job):
     words = [word for line in _list_command_lines(job) for words, _ in _split_commands(line) for word in words]
     named = {os.path.normpath(folder / path) for word in words for path in (word, word.partition("=")[2]) if path}
     listing = _Listing(folder, is_code=True, without={folder / path for path in _find_project_data(job)}, named=named)
-    rules = _find_rules(folder)
-    listing.walk(folder, rules)
-    if rules.inherited and not listing.entries:
-        _warn(f"the copy is empty: a rule of {rules.inherited} excludes the whole folder {folder}")
+    # Programs write the folders that they submit into ignored ones, such as scratch/. The CLI would leave out all files.
+    listing.walk(folder, _find_rules(folder)._replace(inherited=None))
+    if not listing.entries and os.listdir(folder) and not job.get("data"):
+        _warn(f"the copy is empty: all files of {folder} are ignored")
     _require_inputs(folder, job, listing.sent_by_git, listing.ignored_by_git)
     return listing
 

@@ -92,7 +92,7 @@ describe("an entrance that lacks a form names the way", () => {
   it.each([
     [
       "gpumesh data put images images",
-      () => python("data=[dict(name='images', path='images', upload=True)]"),
+      () => entrances.javaScript({ ...PLAIN, data: [{ name: "images", path: "images", upload: true }] }),
     ],
     ["--begin 2h", () => entrances.javaScript({ ...PLAIN, begin: "2h" })],
     ["gpumesh job submit looks names up", () => entrances.javaScript({ ...PLAIN, after: ["second"] })],

@@ -191,6 +191,20 @@ it("after an edit, only the chunk around the edited file is sent", async () => {
   expect(edited).toSatisfy((bytes: number) => bytes > 10_000 && bytes < 500_000);
 });
 
+it("the hub's token and mirror go only with a job that has data from the hub", async () => {
+  const said = await python(
+    "os.makedirs('hf'); open('hf/token', 'w').write('of-file\\n')",
+    "os.environ.update(HF_HOME='hf', HF_ENDPOINT='http://127.0.0.1:1')",
+    "call, queued = mesh.call, {'faults': [], 'jobId': 1}",
+    "mesh.call = lambda method, **request: print(*request['secrets'].values()) or queued if method == 'SubmitJob' else call(method, **request)",
+    "mesh.submit('{command: ls, data: [{name: m, from: hf://org/model}]}')",
+    "mesh.submit('{command: echo hf://org/model, data: [{name: m, from: job://1/out}]}')",
+    "os.environ['HF_TOKEN'] = 'of-variable'",
+    "mesh.run('ls', None, data=[{'name': 'm', 'from': 'hf://org/model', 'path': 'model'}])",
+  );
+  expect(said).toBe("of-file http://127.0.0.1:1\n\nof-variable http://127.0.0.1:1\n");
+});
+
 it("each node lists its own HTTPS port, if it has one", async () => {
   const said = await python(
     "print(*(one.get('httpsUrl', ':none').split(':')[-1] for one in mesh.call('ListNodes')['nodes']))",

@@ -209,6 +209,7 @@ it("as the CLI, Python takes secrets from its environment, reads ~, warns, and w
     "os.environ.update(KEY='k', HOME=os.getcwd())",
     "mesh.cancel(mesh.submit('{command: ls, hold: true, secrets: [{name: KEY}]}'))",
     "os.mkdir('empty')",
+    "mesh._dry_run = lambda _, **request: {'faults': []}",
     "mesh.call = lambda _, **request: {'faults': [], 'jobId': 1, 'warning': str(request['secrets'])}",
     "with warnings.catch_warnings(record=True) as seen:",
     "    mesh.run('ls', '~/empty', image='a', secrets={'KEY': None})",

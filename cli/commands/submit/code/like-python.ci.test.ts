@@ -54,7 +54,9 @@ it("the Python client lists the same files as the CLI, as code and as data", asy
   const decide = `gpumesh._require_inputs = lambda *_: None
 def decide(folder):
     folder = pathlib.Path(folder).resolve()
-    listings = gpumesh._list_code(folder, {}), gpumesh._list_code(folder / "a", {}), gpumesh._list_data(folder / "a")
+    inner = gpumesh._Listing(folder / "a", is_code=True)
+    inner.walk(inner.root, gpumesh._find_rules(inner.root))
+    listings = gpumesh._list_code(folder, {}), inner, gpumesh._list_data(folder / "a")
     return " | ".join(" ".join(name for name, path in one.entries if not path.is_dir()) for one in listings)
 warnings.simplefilter("ignore")`;
   const list = (folder: string, options?: ListOptions): string =>
