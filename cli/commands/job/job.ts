@@ -26,6 +26,7 @@ import { addHoldCommands } from "./hold.ts";
 import { addCheckoutCommand } from "./checkout/command.ts";
 import { addExportCommand } from "./export.ts";
 import { addTestResumeCommand } from "./test-resume/test-resume.ts";
+import { hasEnded } from "../../client/has-ended.ts";
 
 /** `gpumesh job validate|schema|layout|submit|rerun|plan|list|show|why|logs|files|checkout|export|exec|forward|stacks|wait|checkpointed|hold|release|cancel|remove` */
 export function addJobCommands(program: Command, bind: Bind): void {
@@ -153,12 +154,19 @@ function addCancelCommand(group: Command, bind: Bind): void {
       ask: async (mesh, id, typed, isSweep) => {
         const noun = isSweep ? "sweep" : "job";
         let progress = `is being cancelled; to wait for its end: gpumesh ${noun} wait ${typed}`;
-        await mesh.cancel(id, {
-          ...options,
-          onlyQueued: options.state?.join() === "queued",
-          onRemark: (text) => note(cli, text),
-          onTooLate: (text) => void (progress = text),
-        });
+        await mesh
+          .cancel(id, {
+            ...options,
+            onlyQueued: options.state?.join() === "queued",
+            onRemark: (text) => note(cli, text),
+            onTooLate: (text) => void (progress = text),
+          })
+          .catch(async (error: unknown) => {
+            // The user has not named a job that a filter chose, and it may end by itself at any moment.
+            const now = words.includes(typed) || isSweep ? undefined : await mesh.job(id);
+            if (now === undefined || !(hasEnded(now) || now.state === "terminating")) throw error;
+            progress = hasEnded(now) ? "has already ended" : "is already ending";
+          });
         return { document: { jobId: id }, text: () => `${noun} ${typed} ${progress}\n` };
       },
     }),

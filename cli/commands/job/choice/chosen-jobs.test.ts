@@ -89,6 +89,20 @@ describe("jobs on the command line", () => {
     expect(ran.exitCode).toBe(expected.length === 0 ? 1 : 0);
   });
 
+  it("may end by themselves after a filter has chosen them for a cancel", async () => {
+    await bench.serve({
+      ListJobs: (_, reply) => reply(null, { jobs: [job({ id: 7, state: "running" })] }),
+      ListSweeps: (_, reply) => reply(null, { sweeps: [] }),
+      GetJob: (_, reply) => reply(null, job({ id: 7, state: "succeeded" })),
+      CancelJob: (_, reply) => reply(failure(status.FAILED_PRECONDITION, "it has already succeeded")),
+    });
+    expect(await gpumesh("cancel", "--user", "me")).toMatchObject({
+      exitCode: 0,
+      stdout: "job 7 has already ended\n",
+    });
+    expect((await gpumesh("cancel", "7")).exitCode).not.toBe(0);
+  });
+
   it("of other users are counted if a range leaves them alone", async () => {
     await serveJobs();
     expect((await gpumesh("cancel", "20-25")).stderr).toContain("This leaves 1 job of bob");
