@@ -2,6 +2,7 @@ import type { JobSpec } from "../../../model/job/job.ts";
 import { isDetachedShell } from "../../../model/job/preemption.ts";
 import { requireOwnProcess, withMesh, type Cli, type GlobalOptions } from "../../cli.ts";
 import type { Job, Mesh } from "../../client/client.ts";
+import { hasEnded } from "../../client/has-ended.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { checkOneJob, jobNamed } from "../job/choice/job-words.ts";
 import { reportStateChanges } from "../job/report-state.ts";
@@ -37,17 +38,19 @@ export async function runInShell(
     const { path: folder, subfolder } = findShellFolder(cli, word, spec, options);
     const commands = new NodeCommands(cli, mesh, job.id);
     return commands.stopAtFailure(async () => {
-      const launch = commands.prepare(line.onlyFirstNode ? nodes.slice(0, 1) : nodes, {
-        commandLine: gateLine(line.commandLine, subfolder),
-        launcher: { processesPerNode: line.processesPerNode },
-      });
-      if (folder !== null)
-        await sendChanges(cli, {
+      const sent =
+        folder !== null &&
+        sendChanges(cli, {
           folder,
           list: () => listFolder(folder, spec, options, subfolder === "" ? namedPaths(typed, folder) : []),
           nodes: spec.sharedWorkingDirectory ? nodes.slice(0, 1) : nodes,
           exec: (how) => commands.exec(how),
         });
+      const launch = commands.prepare(line.onlyFirstNode ? nodes.slice(0, 1) : nodes, {
+        commandLine: gateLine(line.commandLine, subfolder),
+        launcher: { processesPerNode: line.processesPerNode },
+      });
+      await sent;
       return launch();
     });
   });
@@ -59,12 +62,11 @@ function refuseOtherOptions(options: RunFlags, word: string): void {
   // `--env NAME` has become a secret by now.
   const flag = attributeOf(other) === "secret" ? "a secret" : flagOf(other);
   const cure =
-    other.without?.shell === undefined ? "give it to gpumesh shell -d" : "leave out one of the two";
+    other.without?.shell === undefined && flag !== "--detach"
+      ? "give it to gpumesh shell -d"
+      : "leave out one of the two";
   const terminal = options.pty ? `; for a terminal: gpumesh job exec ${word}` : "";
-  throw new CliError(
-    `--in starts no job, but runs a command in ${word} as that is, so it does not take ${flag}: ${cure}${terminal}`,
-    EXIT.usage,
-  );
+  throw new CliError(`--in starts no job, so it does not take ${flag}: ${cure}${terminal}`, EXIT.usage);
 }
 
 /** Waits for a shell that has not started yet. */
@@ -77,9 +79,10 @@ async function findShell(cli: Cli, mesh: Mesh, word: string): Promise<{ job: Job
       `job ${word} is no detached shell, and --in would change its files. To start one: gpumesh shell -d --name dev. To run a command beside the job: gpumesh job exec ${word}`,
       EXIT.usage,
     );
-  const job = isRunning(found)
-    ? found
-    : await reportStateChanges(cli, mesh, found.id, new AbortController().signal, isRunning);
+  const job =
+    isRunning(found) || hasEnded(found)
+      ? found
+      : await reportStateChanges(cli, mesh, found.id, new AbortController().signal, isRunning);
   if (isRunning(job)) return { job, spec };
   throw new CliError(
     `the shell ${word} has ended (${job.state}). To start a new one: gpumesh shell -d --name ${job.name}`,

@@ -5,9 +5,10 @@ import { isInProject } from "../../../model/data/project-data.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
 import { describeCommand } from "../../../model/job/describe-command.ts";
 import { shellWord } from "../../../model/text/shell-word.ts";
-import type { Cli } from "../../cli.ts";
+import { note, type Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import type { ListOptions } from "../submit/code/files-of-folder.ts";
+import { isCatchAll } from "../submit/code/folder-need.ts";
 import type { JobFlags } from "../submit/job-options.ts";
 
 const OPTIONS_COMMENT = "\n# upload: ";
@@ -23,12 +24,12 @@ export interface ShellFolder {
 
 /** The caller's folder of which the shell has a copy. Throws a usage error if the caller is in another. */
 export function findShellFolder(
-  { cwd }: Cli,
+  cli: Cli,
   name: string,
   { workingDirectory, code, copiedFrom }: JobSpec,
   { upload }: Pick<JobFlags, "upload">,
 ): ShellFolder {
-  const here = realpathSync(cwd);
+  const here = realpathSync(cli.cwd);
   const root = workingDirectory ?? copiedFrom;
   const isInside = root !== undefined && isWithin(here, root);
   const subfolder = isInside ? relative(root, here) : "";
@@ -37,10 +38,17 @@ export function findShellFolder(
       `${name} runs in place, in ${workingDirectory}, so it has no copy to update: remove --upload`,
       EXIT.usage,
     );
+  if (workingDirectory !== null && upload === undefined && !isInside)
+    note(cli, `${name} runs in place, in ${workingDirectory}, so no files are sent`);
   if (workingDirectory !== null || upload === false) return { path: null, subfolder };
   if (isInside && code !== undefined) return { path: root, subfolder };
   if (upload === true) return { path: here, subfolder: "" };
-  if (code === undefined) return { path: null, subfolder: "" };
+  if (code === undefined && isCatchAll(here)) return { path: null, subfolder: "" };
+  if (code === undefined)
+    throw new CliError(
+      `${name} has started in an empty folder: add --upload to send ${here}, or --no-upload to send nothing`,
+      EXIT.usage,
+    );
   const [origin, cure] =
     root === undefined ? ["another folder", "go there"] : [root, `cd ${shellWord(root)}`];
   throw new CliError(

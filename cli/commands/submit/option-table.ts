@@ -30,9 +30,9 @@ const NOT_FOLLOWING = "this command does not follow the job";
 const NO_TERMINAL = "only gpumesh run and gpumesh shell connect a job to your terminal";
 const ONE_NODE = {
   map: "each task of a map is one command on one node",
-  shell: "a shell starts no ranks; use gpumesh run --in SHELL",
+  shell: "a shell starts no ranks; use gpumesh run --in SHELL -- COMMAND",
 };
-const STARTS_JOB = "this command starts a job; use gpumesh run --in";
+const STARTS_JOB = "this command starts a job; use gpumesh run --in SHELL -- COMMAND";
 const NO_CHECKPOINT = { map: "a task of a map has no checkpoint, and starts over", shell: NOT_BATCH };
 const GET_FILES = "fetch the files with gpumesh job files get";
 const FETCH_LATER = { "job rerun": GET_FILES, "sweep create": GET_FILES, map: GET_FILES, shell: GET_FILES };
@@ -283,7 +283,7 @@ export const JOB_OPTIONS: readonly JobOption[] = [
     heading: "Common options",
     property: "nodes",
     toValue: readNodes,
-    helpFor: { shell: "with -d: the number of nodes, for gpumesh run --in (default: 1)" },
+    helpFor: { shell: "with -d: the number of nodes, for run --in (default: 1)" },
     without: { map: ONE_NODE.map },
   },
   {

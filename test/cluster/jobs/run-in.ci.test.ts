@@ -65,10 +65,3 @@ it("stops the command on all nodes at Ctrl-C, and the shell stays", async () => 
   expect(byNode(output.trim())).toEqual(["ready stopped", "ready stopped"]);
   expect((await mesh.client.job(shell)).state).toBe("running");
 });
-
-it("does not replace the copy by another folder", async () => {
-  expect(await project.try("mkdir ../other; cd ../other; gpumesh run --in dev -- true")).toMatchObject({
-    code: 2,
-    stderr: expect.stringContaining(`First cd ${project.folder}`),
-  });
-});

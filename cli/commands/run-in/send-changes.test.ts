@@ -1,0 +1,112 @@
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { PassThrough } from "node:stream";
+import { text } from "node:stream/consumers";
+import { expect, it, onTestFinished } from "vitest";
+import { LIST_UPLOADS } from "../../../model/job/upload-list.ts";
+import type { Cli } from "../../cli.ts";
+import type { ExecOptions, UserCommand } from "../../client/client.ts";
+import { filesOfFolder } from "../submit/code/files-of-folder.ts";
+import { sendChanges } from "./send-changes.ts";
+
+/** The user's folder `own` after this line, and a job's copy of it. The node's scripts run in a real shell. */
+function upload(line: string) {
+  const dir = mkdtempSync(join(tmpdir(), "send-changes-"));
+  onTestFinished(() => rmSync(dir, { recursive: true }));
+  const sh = (folder: string, script: string): string =>
+    execFileSync("sh", ["-ec", script], { cwd: join(dir, folder), encoding: "utf8" }).trim();
+  sh(".", `mkdir own; (cd own; ${line}); cp -a own code; cd code; ${LIST_UPLOADS} >../code.unpacked`);
+
+  /** @param cutBytes the node gets so much less of the update */
+  const exec = ({ commandLine, onOutput }: ExecOptions, cutBytes: number): UserCommand => {
+    const env = { PATH: process.env["PATH"], GPUMESH_ATTEMPT_DIR: dir, GPUMESH_RUN_ID: "m-1" };
+    const child = spawn("sh", ["-c", commandLine], { cwd: join(dir, "code"), env });
+    for (const stream of ["stdout", "stderr"] as const)
+      child[stream].on("data", (data: Buffer) => void onOutput(stream, data));
+    return {
+      exit: once(child, "close").then(([code]) => ({ code: code as number, reason: "" })),
+      write: async (data) => void child.stdin.write(data.subarray(0, data.length - cutBytes)),
+      end: () => void child.stdin.end(),
+      stop: () => void child.kill(),
+      resize: () => undefined,
+    };
+  };
+  const send = async (cutBytes = 0): Promise<string> => {
+    const [folder, stderr] = [join(dir, "own"), new PassThrough()];
+    await sendChanges({ stderr } as unknown as Cli, {
+      folder,
+      list: () => filesOfFolder(folder),
+      nodes: ["n1"],
+      exec: (options) => exec(options, cutBytes),
+    });
+    return (await text(stderr.end())).trim();
+  };
+  const show = "find . -mindepth 1 ! -name '.gpumesh-sent-*' -printf '%y %P\\n' | sort";
+  return {
+    send,
+    user: (script: string) => sh("own", script),
+    job: (script = show) => sh("code", script),
+    show,
+  };
+}
+
+it("sends nothing while the user changes nothing, whatever the job has done", async () => {
+  const { send, job } = upload("echo 1 >edited; echo 1 >deleted");
+  job("echo job >edited; rm deleted; touch own");
+  expect([await send(), job(), job("cat edited")]).toEqual(["", "f edited\nf own", "job"]);
+});
+
+it("sends a change once, also one back to the uploaded version", async () => {
+  const { send, user, job } = upload("echo 1 >a; touch -d 2020-01-01 a");
+  user("mv a ../saved; echo 2 >a");
+  expect([await send(), await send(), job("cat a")]).toEqual(["sent a (2 bytes)", "", "2"]);
+  user("mv ../saved a");
+  expect([await send(), job("cat a")]).toEqual(["sent a (2 bytes)", "1"]);
+});
+
+it("deletes what it has sent, and keeps a folder only for the job's files", async () => {
+  const { send, user, job } = upload("mkdir -p a/b out; touch a/b/c out/config; ln -s a link");
+  user("touch later");
+  await send();
+  job("touch out/model");
+  user("rm -r a out link later");
+  expect([await send(), job()]).toEqual(["deleted 4 files", "d out\nf out/model"]);
+});
+
+it("keeps a file that the job has rewritten, when the user deletes or ignores it", async () => {
+  const { send, user, job } = upload("echo 1 >deleted; echo 1 >ignored");
+  job("echo weights | tee deleted >ignored");
+  user("rm deleted; echo ignored >.gpumeshignore");
+  expect(await send()).toContain("you have deleted 2 files, but the job has changed");
+  expect([await send(), job("cat deleted ignored")]).toEqual(["", "weights\nweights"]);
+});
+
+it("changes only the mode of a file that became executable", async () => {
+  const { send, user, job } = upload("echo 'echo user' >run");
+  job("echo 'echo job' >run");
+  user("chmod +x run");
+  await send();
+  expect(job("./run")).toBe("job");
+});
+
+it("lets files, folders and links take each other's place, under any name", async () => {
+  const { send, user, job, show } = upload("mkdir a kept; touch a/x b kept/x; ln -s kept c");
+  user(`rm -r a b c; touch a; mkdir b c empty; touch b/x c/y -- "-it's \\$(x)\n*"; ln -s a d`);
+  await send();
+  expect(job()).toBe(user(show));
+  user("rm -r -- empty -it*");
+  await send();
+  expect(job()).toBe(user(show));
+});
+
+it("mends a file that a failed update has left half written", async () => {
+  const { send, user, job } = upload("echo 1 >a");
+  user("mv a ../saved; seq 5000 >a");
+  await expect(send(10_000)).rejects.toThrow("the files on n1 were not updated, so nothing was run");
+  user("mv ../saved a");
+  await send();
+  expect(job("cat a")).toBe("1");
+});
