@@ -71,3 +71,25 @@ it("an uploaded file stays private when the job changes only its mode", async ()
     expect(await type("ann", `got${nth}`, line), line).toBe(`new\n${VALUE}\nnewer`);
   }
 }, 300_000);
+
+it("only its user and operators check a job out, and operators get no credential", async () => {
+  const job = await type(
+    "ann",
+    "code",
+    `echo ${VALUE} >key; HF_TOKEN=${VALUE} ${RUN} -d --secret HF_TOKEN -- true`,
+  );
+  const line = `gpumesh job checkout ${job} back >&2; cat back/key`;
+  await expect(type("bob", "checkout", line)).rejects.toThrow("its uploads need the role operator");
+  expect(await type("ann", "checkout", line)).toBe(VALUE);
+  const asOwner = Buffer.concat(await Array.fromAsync(mesh.client.readJobUpload(Number(job)))).toString();
+  expect([asOwner.includes(VALUE), asOwner.includes("*".repeat(VALUE.length))]).toEqual([false, true]);
+});
+
+it("a colleague neither runs a command in a shell nor changes its files", async () => {
+  const shell = await type("ann", "shell", "gpumesh shell -d --upload");
+  await expect(
+    type("bob", "shell", `touch planted; gpumesh run --in ${shell} --upload -- true`),
+  ).rejects.toThrow("belongs to ann");
+  expect(await type("ann", "shell", `gpumesh run --in ${shell} -- ls </dev/null`)).toBe("main.py");
+  await mesh.client.cancel(Number(shell));
+});

@@ -1,7 +1,7 @@
 import { isBatchScript } from "../../../../model/job/batch-script.ts";
 import { listComponents } from "../../../../model/job/components.ts";
 import { hasInput, INPUT_SECRET } from "../../../../model/job/job-input.ts";
-import type { JobSpec } from "../../../../model/job/job.ts";
+import type { JobData, JobSpec } from "../../../../model/job/job.ts";
 import type { Job, Mesh } from "../../../client/client.ts";
 import { printAsFile } from "../job-as-file.ts";
 
@@ -12,10 +12,14 @@ export interface CheckedOutFile {
   readonly warnings: readonly string[];
 }
 
-/** A job file that runs the job again from the folder with its code, on the images that it has had. */
+/** A job file that runs the job again from the folder with its code, with the images and commits that it has had. */
 export async function describeCheckedOut(mesh: Mesh, job: Job, stored: JobSpec): Promise<CheckedOutFile> {
   const { code, member, trial: _, deadline, ...rest } = await withPinnedImages(mesh, job, stored);
-  const spec = { ...rest, ...(deadline !== undefined && deadline > Date.now() && { deadline }) };
+  const spec = {
+    ...rest,
+    ...(rest.data && { data: rest.data.map(withPinnedCommit) }),
+    ...(deadline !== undefined && deadline > Date.now() && { deadline }),
+  };
   // A task finds its work by its index.
   const array = member === undefined ? job.array : { indexes: String(member.index), atOnce: 0 };
   const upload = code !== undefined && spec.workingDirectory === null ? "workdir: .\n" : "";
@@ -36,6 +40,11 @@ async function withPinnedImages(mesh: Mesh, job: Job, spec: JobSpec): Promise<Jo
     (spec.sidecars ?? []).map((one) => pin(one, () => findComponent(one.name))),
   );
   return { ...(await pin(spec, async () => job)), ...(sidecars.length > 0 && { sidecars }) };
+}
+
+function withPinnedCommit(data: JobData): JobData {
+  const { from, hub } = data;
+  return from && hub ? { ...data, from: `${from.replace(/@.*/s, "")}@${hub.commit}` } : data;
 }
 
 function listLacking(spec: JobSpec): readonly string[] {
