@@ -57,6 +57,7 @@ const wholeScheduler = [...belowCycle, "scheduler/cycle", "scheduler/simulate"];
 const VIEW_OF_THE_SCHEDULER = ["model", "jobfile", "scheduler/explain"];
 
 const BELOW_ARTIFACTS = [
+  "daemon/hub",
   "daemon/executor",
   "daemon/guarded-fs",
   "daemon/mesh",
@@ -93,6 +94,7 @@ const daemonLayers: readonly Layer[] = [
   layer("daemon/executor", ["daemon/guarded-fs", "model"]),
   layer("daemon/hardware", ["daemon/guarded-fs", "model", "daemon/hardware/nvidia-smi-parser"]),
   layer("daemon/agent", [
+    "daemon/hub",
     "migration",
     "daemon/artifacts",
     "transfer",
@@ -104,7 +106,9 @@ const daemonLayers: readonly Layer[] = [
     "model",
     "launch",
   ]),
+  layer("daemon/hub", ["model", "transfer"]),
   layer("daemon/api", [
+    "daemon/hub",
     "migration",
     "daemon/orders",
     "daemon/backup",
