@@ -43,6 +43,7 @@ import type { NoteBackup, SetBackupSchedule } from "./backup.ts";
 import type { GpuTime } from "./job/gpu-time.ts";
 import type { NoteCopies } from "./copies.ts";
 import type { FailForSpace, NoteDiskSpace } from "./job/disk-shortage.ts";
+import type { FailDownload, NoteDownload } from "./data/hub.ts";
 
 /**
  * Every change of the replicated state is one of these commands. A command carries the time (`at`, Unix ms), random
@@ -80,6 +81,8 @@ export type Command =
   | CancelJob
   | ChangeJob
   | BeginDue
+  | NoteDownload
+  | FailDownload
   | CancelLate
   | NoteDiskSpace
   | FailForSpace

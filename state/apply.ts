@@ -44,6 +44,7 @@ import { noteRungs } from "./apply/early-stopping.ts";
 import { noteCopies, prepareHolders } from "./artifacts/record-holders.ts";
 import { failForSpace, noteDiskSpace } from "./apply/disk-shortages.ts";
 import { startGang } from "./apply/start-gang.ts";
+import { failDownload, noteDownload } from "./apply/hub-downloads.ts";
 
 /**
  * Applies the command committed at raft index `index`. Deterministic: equal states and equal commands give equal
@@ -165,6 +166,10 @@ function dispatch(state: State, command: Command, index: number): ApplyResult {
       return cancelJob(state, command);
     case "changeJob":
       return changeJob(state, command);
+    case "noteDownload":
+      return noteDownload(state, command);
+    case "failDownload":
+      return failDownload(state, command);
     case "beginDue":
       return beginDue(state, command);
     case "cancelLate":

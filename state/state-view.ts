@@ -213,6 +213,8 @@ export interface StateView {
   waitingWithDeadline(): Iterable<Submission>;
   /** The same for those with a begin time, sorted by that. */
   waitingToBegin(): Iterable<Submission>;
+  /** The same for those that read files of the hub, downloaded or not, in no fixed order. It has no sidecar. */
+  waitingWithHubData(): Iterable<Submission>;
   drainedNodes(): Iterable<NodeRecord>;
   /** Includes nodes whose reservation has not begun yet. */
   reservedNodes(): Iterable<NodeRecord>;

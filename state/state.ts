@@ -69,6 +69,7 @@ export class State implements StateView {
   readonly #jobNumbers = new NumberIndex();
   readonly #arrayIndex = new ArrayIndex();
   readonly #deadlines = new DueIndex();
+  readonly #hubReaders = new Map<JobId, Submission>();
   readonly #beginTimes = new DueIndex();
   readonly #sweeps = new Map<JobId, Sweep>();
   readonly #trials = new TrialIndex();
@@ -243,6 +244,9 @@ export class State implements StateView {
   waitingWithDeadline(): Iterable<Submission> {
     return this.#deadlines.all();
   }
+  waitingWithHubData(): Iterable<Submission> {
+    return this.#hubReaders.values();
+  }
   waitingToBegin(): Iterable<Submission> {
     return this.#beginTimes.all();
   }
@@ -373,8 +377,9 @@ export class State implements StateView {
     const isWaiting = array.cancelled === null && array.together.length > 0;
     this.#names.put(this.#arrayIndex.get(array.id), array, isWaiting);
     this.#arrayIndex.put(array);
+    this.files.noteHubTrees(array.spec);
     this.#jobNumbers.add(array.id);
-    this.#noteTimes(array, isWaiting);
+    this.#noteWaiting(array, isWaiting);
     this.#noteDependencies(array.id, array.waitsFor);
     this.#requests.set(array.requestId, array.id);
     this.#noteNewest(lastMemberId(array), array.queuedFrom);
@@ -413,7 +418,7 @@ export class State implements StateView {
     this.#jobIndex.put(before, job);
     this.#arrayIndex.move(before, job);
     // A job leaves these indexes when it ends, and is still whole then.
-    if (isWholeJob(job)) this.#noteTimes(job, job.state.kind === "queued");
+    if (isWholeJob(job)) this.#noteWaiting(job, job.state.kind === "queued");
     this.#names.put(before, job, isLive(job) && !isSidecar(job));
     this.#trials.move(before, job);
     this.#usage.move(before, job);
@@ -455,9 +460,12 @@ export class State implements StateView {
   }
 
   /** @param isWaiting whether the job may still start, or a task of the array that has no record of its own */
-  #noteTimes(one: JobRecord | JobArray, isWaiting: boolean): void {
+  #noteWaiting(one: JobRecord | JobArray, isWaiting: boolean): void {
     this.#deadlines.put(one, isWaiting ? startsBefore(one) : null);
     this.#beginTimes.put(one, isWaiting ? (one.spec.begin ?? null) : null);
+    if (isWaiting && one.spec.data?.some(({ hub }) => hub) && !isSidecar(one))
+      this.#hubReaders.set(one.id, one);
+    else this.#hubReaders.delete(one.id);
   }
 
   #noteDependencies(id: JobId, waitsFor: readonly Dependency[] = []): void {

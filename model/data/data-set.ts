@@ -47,14 +47,14 @@ export function hasSameSource(one: JobData, other: JobData): boolean {
   return one.from !== undefined && describeSource(one) === describeSource(other);
 }
 
-function describeSource({ from, include = [], exclude = [] }: JobData): string {
+export function describeSource({ from, include = [], exclude = [] }: JobData): string {
   return JSON.stringify([from, include, exclude]);
 }
 
 /** The entry with the version that one of `pinned` has of its source. */
 export function withPinnedSource(one: JobData, pinned: readonly JobData[]): JobData {
   const { hub, content, isPrivate, isFile } = pinned.find((other) => hasSameSource(one, other)) ?? {};
-  return { ...one, ...defined({ hub, content, isPrivate, isFile }) };
+  return defined({ ...one, hub, content, isPrivate, isFile });
 }
 
 /** The variable that tells a job where a data set is. */

@@ -1,3 +1,6 @@
+import type { JobId } from "../ids.ts";
+import type { Code, JobData, JobSpec } from "../job/job.ts";
+
 export const HUB_SCHEME = "hf://";
 export const HUB_ENDPOINT = "https://huggingface.co";
 
@@ -31,4 +34,39 @@ export function parseHubAddress(from: string | undefined): HubAddress | undefine
   if (repo === undefined || repo.includes("--") || /\.\.|(?:^|\/)\.|\/\/|\/$/.test(`${repo}/${revision}`))
     return undefined;
   return { type: type === "datasets" ? "dataset" : "model", repo, revision };
+}
+
+/** Names the repository of a pinned data set among those of all hubs. */
+export function nameRepository({ from, hub }: JobData): string {
+  const { type, repo } = parseHubAddress(from) ?? {};
+  return `${hub?.endpoint} ${type} ${repo}`;
+}
+
+export function isDownloading({ hub, content }: JobData): boolean {
+  return hub !== undefined && content === undefined;
+}
+
+export function describeDownload({ from }: JobData): string {
+  return `waits for the download of ${from}`;
+}
+
+/** Such a job is not placed, so it holds no GPU and orders no machine. */
+export function awaitsDownload({ data }: Pick<JobSpec, "data">): boolean {
+  return data?.some(isDownloading) === true;
+}
+
+/** A node has stored the files of this key. With null, no node can send them any more. */
+export interface NoteDownload {
+  readonly kind: "noteDownload";
+  readonly at: number;
+  readonly key: string;
+  readonly content: Code | null;
+}
+
+/** The hub has refused the files for which this job or array waits. */
+export interface FailDownload {
+  readonly kind: "failDownload";
+  readonly at: number;
+  readonly job: JobId;
+  readonly reason: string;
 }

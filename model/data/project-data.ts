@@ -24,9 +24,9 @@ export function withUploadedData(spec: JobSpec, uploads: readonly JobData[] = []
   return { ...spec, data };
 }
 
-/** The job without the mesh's named data sets. All its other contents came with it, and stay as long as its code. */
+/** The job without the mesh's named data sets, and without files of the hub. All its other contents came with it. */
 export function withoutNamedData(spec: Partial<JobSpec>): Partial<JobSpec> {
-  return { ...spec, data: spec.data?.filter((one) => !isNamed(one)) ?? [] };
+  return { ...spec, data: spec.data?.filter((one) => !isNamed(one) && one.hub === undefined) ?? [] };
 }
 
 /** Whether the data set takes the place of this relative path. */

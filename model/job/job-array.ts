@@ -20,6 +20,7 @@ import {
 import type { JobHold } from "./job-change.ts";
 import type { ItemTally } from "./items.ts";
 import type { ResolvedImage } from "./resolved-image.ts";
+import { awaitsDownload } from "../data/hub.ts";
 
 /** The highest index of a member. */
 export const ARRAY_INDEX_MAX = 99_999;
@@ -81,7 +82,11 @@ export function* membersTogether(array: JobArray): Generator<JobRecord> {
 export function mayBegin({ cancelled, waitsFor = [], spec, together, holds = [] }: JobArray): boolean {
   const unheld = holds.reduce((left, { indexes }) => left - countIndexes(indexes), countIndexes(together));
   return (
-    cancelled === null && spec.begin === undefined && unheld > 0 && waitsFor.every(({ indexes }) => indexes)
+    cancelled === null &&
+    spec.begin === undefined &&
+    !awaitsDownload(spec) &&
+    unheld > 0 &&
+    waitsFor.every(({ indexes }) => indexes)
   );
 }
 

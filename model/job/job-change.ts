@@ -6,6 +6,7 @@ import type { Secret } from "../secrets/secret.ts";
 import { listReplacedSecrets } from "./batch-variables.ts";
 import { isForInputs } from "./job-array.ts";
 import type { Dependency, JobRecord, JobSummary, JobSpec, NamedValue, Priority } from "./job.ts";
+import { awaitsDownload } from "../data/hub.ts";
 
 /** Keeps a job from being placed. The job keeps its position in the queue, and its dependants go on waiting. */
 export interface JobHold {
@@ -20,9 +21,9 @@ export const RESTORE_HOLD: JobHold = { by: "mesh restore" };
 /** Follows the release of a job after a restore, and ends by itself. */
 export const REPORT_HOLD: JobHold = { by: "the search for its checkpoints" };
 
-/** Whether a hold or a begin time keeps the job from being placed. */
+/** Whether a hold, a begin time or a download keeps the job from being placed. */
 export function isDeferred({ held, spec }: JobRecord): boolean {
-  return held !== undefined || spec.begin !== undefined;
+  return held !== undefined || spec.begin !== undefined || awaitsDownload(spec);
 }
 
 /** New values for the fields of a spec. An absent field stays. */

@@ -85,6 +85,7 @@ export const JOB_PROPERTIES = {
   shared: { shown: "as it is", poolDefaults: ["shared"] },
   sharedWorkingDirectory: { shown: "translated" },
   onOneMachine: { shown: "never" },
+  hubToken: { shown: "never", mainOnly: true },
   data: { shown: "translated", kept: "until removal" },
   items: { shown: { leftOut: "items" }, kept: "until removal", mainOnly: true },
   inputsFrom: { shown: "translated", kept: "until removal" },

@@ -305,6 +305,8 @@ const oneProgram = z.object({
   copiedFrom: text.exactOptional(),
   /** Who has submitted that copy first, and when. Reruns keep it. */
   copied: z.object({ by: name, at: time }).exactOptional(),
+  /** The submitter's token for the job's `hf://` data sets. Only the node that downloads them gets it. */
+  hubToken: z.object({ sealed: z.string() }).exactOptional(),
   /** The data sets that the job reads. */
   data: listOf(jobData).exactOptional(),
   /** On how many nodes the job's results are when it has ended; absent for the one that made them. */

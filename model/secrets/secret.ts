@@ -40,6 +40,9 @@ export const SECRET_NAME_PATTERN = /^[-\w]{1,127}$/;
 /** The name that the password of an image's registry has among a job's secrets. No variable has it. */
 export const REGISTRY_PASSWORD = "containerSettings.imageSourceRegistry.credentials.password";
 
+/** The same for `hubToken`. */
+export const HUB_TOKEN = "data.token";
+
 /** Where the secret stands in the job. Its name may be a `componentPath`. */
 export function placeOfSecret(name: string): string {
   const { component, path } = splitComponentPath(name);
@@ -60,9 +63,10 @@ export function secretsIn(spec: Holder): readonly Secret[] {
   return ofVolumes.length + ofImage.length === 0 ? secrets : [...secrets, ...ofImage, ...ofVolumes];
 }
 
-/** Those of its sidecars too. Several components may each have a secret of one name. */
-export function listAllSecrets(spec: Holder & Pick<JobSpec, "sidecars">): readonly Secret[] {
-  return spec.sidecars === undefined ? secretsIn(spec) : [spec, ...spec.sidecars].flatMap(secretsIn);
+/** Those of its sidecars too, and its token for the hub. Several components may each have a secret of one name. */
+export function listAllSecrets(spec: Holder & Pick<JobSpec, "sidecars" | "hubToken">): readonly Secret[] {
+  const ofNodes = spec.sidecars === undefined ? secretsIn(spec) : [spec, ...spec.sidecars].flatMap(secretsIn);
+  return spec.hubToken === undefined ? ofNodes : [...ofNodes, { name: HUB_TOKEN, ...spec.hubToken }];
 }
 
 /** The same, each with the name of its component if the job has any. */
@@ -79,7 +83,9 @@ export function withValues(
   spec: JobSpec,
   valueOf: (secret: Secret, component: string | undefined) => SecretValue,
 ): JobSpec {
-  const main = withOwnValues(spec, (secret) => valueOf(secret, spec.component?.name));
+  const own = withOwnValues(spec, (secret) => valueOf(secret, spec.component?.name));
+  const token = spec.hubToken && valueOf({ name: HUB_TOKEN, ...spec.hubToken }, undefined);
+  const main = token && "sealed" in token ? { ...own, hubToken: { sealed: token.sealed } } : own;
   const sidecars = spec.sidecars?.map((one) => withOwnValues(one, (secret) => valueOf(secret, one.name)));
   return sidecars === undefined ? main : { ...main, sidecars };
 }
@@ -110,7 +116,9 @@ function withOwnValues<Spec extends Holder>(spec: Spec, valueOf: (secret: Secret
 
 /** The spec with these values in place of the mesh's. */
 export function withSealed(spec: JobSpec, own: readonly SealedSecret[] = []): JobSpec {
-  return withValues(spec, ({ name, ...value }, component) => {
+  const token = own.find(({ name }) => name === HUB_TOKEN);
+  const whole = token === undefined ? spec : { ...spec, hubToken: { sealed: token.sealed } };
+  return withValues(whole, ({ name, ...value }, component) => {
     const found = own.find((one) => one.name === name && one.component === component);
     return found === undefined ? value : { sealed: found.sealed };
   });

@@ -18,6 +18,7 @@ import type { FreeCapacity } from "../../state/planning/free-capacity.ts";
 import { respecified, type Forecast } from "./decision.ts";
 import { listComponents } from "../../model/job/components.ts";
 import { listLiveRecords } from "../../state/components.ts";
+import { isDeferred } from "../../model/job/job-change.ts";
 
 /** One change that by itself would start the job now. */
 export type Change =
@@ -51,8 +52,7 @@ export const TRIES_MAX = 20;
 export function changesThatStart(forecast: Forecast, job: JobRecord): readonly Change[] {
   const { state } = job;
   if (
-    job.held !== undefined ||
-    job.spec.begin !== undefined ||
+    isDeferred(job) ||
     isHeldBack(forecast.view, job) ||
     backoffUntil(job, forecast.now) !== null ||
     (state.kind === "queued" && state.waitsFor !== undefined)

@@ -10,6 +10,8 @@ export type WaitReason =
   | { readonly kind: "held"; readonly summary: string }
   /** Queued until its begin time (Unix ms). */
   | { readonly kind: "begin"; readonly summary: string; readonly until: number }
+  /** Queued until a node has downloaded its files from the hub. */
+  | { readonly kind: "download"; readonly summary: string }
   /** Queued until other jobs have ended. */
   | { readonly kind: "dependency"; readonly summary: string }
   /** Queued, because as many tasks of its array are running as may run at one time. */

@@ -48,6 +48,7 @@ import { isSidecar, mainId, listComponents } from "../../model/job/components.ts
 import { listLiveRecords } from "../../state/components.ts";
 import { findTimeLimit } from "./components.ts";
 import { listPlanned, listTakings, placeJob, splitReservation } from "../placement/components.ts";
+import { isDownloading, describeDownload } from "../../model/data/hub.ts";
 
 /** An explanation lists at most this many nodes, and counts the rest. */
 export const NODES_LISTED_MAX = 20;
@@ -140,6 +141,8 @@ function reasonToWait(view: StateView, job: JobRecord, state: Queued, now: numbe
   if (job.held !== undefined) return waitsForRelease(view, job, job.held);
   if (job.spec.begin !== undefined) return waitsToBegin(job, job.spec.begin);
   if (state.waitsFor !== undefined) return waitsForOthers(view, state.waitsFor);
+  const download = job.spec.data?.find(isDownloading);
+  if (download !== undefined) return { kind: "download", summary: describeDownload(download) };
   const quota = quotaInTheWay(view, job);
   if (quota !== null) return quota;
   if (isHeldBack(view, job)) return waitsForSiblings(view, job);

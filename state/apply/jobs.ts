@@ -148,7 +148,7 @@ function cancelArray(state: State, command: CancelJob, array: JobArray): ApplyRe
 }
 
 /** Ends the members that have no record of their own. */
-function cancelRest(state: State, array: JobArray, at: number, reason: string): void {
+export function cancelRest(state: State, array: JobArray, at: number, reason: string): void {
   const cancelled = { ...array, cancelled: { at, reason } };
   state.putArray(cancelled);
   letFollow(state, cancelled, at);

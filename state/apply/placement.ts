@@ -39,6 +39,7 @@ import { locateServers } from "../servers.ts";
 import { isSidecar } from "../../model/job/components.ts";
 import { listLiveRecords } from "../components.ts";
 import { linkAttempts } from "./link-attempts.ts";
+import { awaitsDownload } from "../../model/data/hub.ts";
 
 /**
  * Checks a plan against the present state. Commits the whole plan, or refuses all of it with the first fact that is
@@ -53,6 +54,7 @@ export function placeGang(state: State, command: PlaceGang, index: number): Appl
   if (isSidecar(job)) return stale(`job ${job.id} is placed with its main component`);
   if (job.held !== undefined) return stale(`job ${job.id} is held`);
   if (job.spec.begin !== undefined) return stale(`job ${job.id} waits for its begin time`);
+  if (awaitsDownload(job.spec)) return stale(`job ${job.id} waits for a download`);
   if (job.state.waitsFor !== undefined) return stale(`job ${job.id} waits for other jobs to end`);
   if (isHeldBack(state, job)) return stale(`job ${job.id} waits for others of its array to end`);
   const backoffEnds = backoffUntil(job, command.at);

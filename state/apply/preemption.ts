@@ -20,6 +20,7 @@ import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
 import { dropReservation } from "../../model/job/job-reservation.ts";
 import { isSidecar, listPools } from "../../model/job/components.ts";
+import { awaitsDownload } from "../../model/data/hub.ts";
 
 const FIRST_PAUSE_MS = 3_600_000;
 
@@ -39,6 +40,7 @@ export function preempt(state: State, command: Preempt): ApplyResult {
   if (isSidecar(job)) return stale(`job ${job.id} is placed with its main component`);
   if (job.held !== undefined) return stale(`job ${job.id} is held`);
   if (job.spec.begin !== undefined) return stale(`job ${job.id} waits for its begin time`);
+  if (awaitsDownload(job.spec)) return stale(`job ${job.id} waits for a download`);
   if (job.state.waitsFor !== undefined) return stale(`job ${job.id} waits for other jobs to end`);
   if (isHeldBack(state, job)) return stale(`job ${job.id} waits for others of its array to end`);
   const { at } = command;

@@ -73,7 +73,8 @@ export function prepareHolders(state: State, command: Command): () => void {
 function storedBy(command: Command): readonly Code[] {
   if (command.kind === "submitJob") return storedContents(withoutNamedData(command.spec));
   if (command.kind === "submitSweep") return storedContents(sweepUploads(command.sweep));
-  if (command.kind === "setDataSet") return command.content === null ? [] : [command.content];
+  if (command.kind === "setDataSet" || command.kind === "noteDownload")
+    return command.content === null ? [] : [command.content];
   if (command.kind !== "noteCheckpoint") return [];
   return (command.change?.kind === "adopted" ? command.change.step : command.step)?.parts ?? [];
 }

@@ -1,9 +1,10 @@
 import type { JobId, NodeId } from "../../model/ids.ts";
 import { findGroup, isExportOpen, type JobExport } from "../../model/job/export.ts";
-import { isLive, type JobRecord, type JobSummary } from "../../model/job/job.ts";
+import { isLive, type JobRecord, type JobSummary, type JobSpec } from "../../model/job/job.ts";
 import { resultsKey, type JobResults } from "../../model/job/results.ts";
 import type { Copies } from "../../model/copies.ts";
 import { storedContents } from "../../model/job/retention.ts";
+import { nameRepository } from "../../model/data/hub.ts";
 
 export interface FileView {
   /** Results that were copied, want a copy, or were made on a pool's machine. They have their own records: an ended job never changes. */
@@ -23,6 +24,8 @@ export interface FileView {
   readonly readers: ReadonlyMap<JobId, JobRecord>;
   /** The jobs that name each digest and are not removed, in no fixed order. */
   readonly owners: ReadonlyMap<string, readonly JobId[]>;
+  /** The trees that jobs have had of the hub's files, by repository and key. It is a hint, and no part of the replicated state. */
+  readonly hubTrees: ReadonlyMap<string, ReadonlyMap<string, string>>;
   /** The ids of the artifacts whose records name the node. */
   recordedOn(node: NodeId): ReadonlySet<string>;
 }
@@ -37,6 +40,7 @@ export class FileRecords implements FileView {
   readonly owners = new Map<string, JobId[]>();
   readonly exports = new Map<JobId, JobExport>();
   readonly exporting = new Map<JobId, JobSummary>();
+  readonly hubTrees = new Map<string, Map<string, string>>();
   audits = 0;
   readonly #copiesOn = new Map<NodeId, Set<string>>();
   readonly #resultsOn = new Map<NodeId, Set<string>>();
@@ -107,6 +111,7 @@ export class FileRecords implements FileView {
     if (before?.spec === job.spec && before.steps === job.steps) return;
     const [old, present] = [namedDigests(before), namedDigests(job)];
     if (old.size === 0 && present.size === 0) return;
+    this.noteHubTrees(job.spec);
     for (const id of old.difference(present)) {
       const owners = this.owners.get(id) ?? [];
       owners.splice(owners.indexOf(job.id), 1);
@@ -114,6 +119,12 @@ export class FileRecords implements FileView {
     }
     for (const id of present.difference(old))
       if (this.owners.get(id)?.push(job.id) === undefined) this.owners.set(id, [job.id]);
+  }
+
+  noteHubTrees({ data = [] }: Pick<JobSpec, "data">): void {
+    for (const one of data)
+      if (one.hub && one.content)
+        this.hubTrees.getOrInsert(nameRepository(one), new Map()).set(one.hub.key, one.content.id);
   }
 
   #indexExport(job: JobSummary): void {

@@ -41,7 +41,7 @@ export function checkStep(before: ReadonlyMap<JobId, JobSummary>, view: StateVie
     );
     ensure(now.queuedFrom === old.queuedFrom, "a job keeps its place in the queue", `job ${id}`);
     ensure(change !== "requeue" || now.failures <= old.failures, "a requeue is no failure", `job ${id}`);
-    const mayDiffer = isReopened || change === "update" || change === "beginDue";
+    const mayDiffer = isReopened || change === "update" || change === "beginDue" || change === "noteDownload";
     const isResealed =
       change === "resealSecrets" &&
       canonicalJson(withoutSealed(now.spec)) === canonicalJson(withoutSealed(old.spec));

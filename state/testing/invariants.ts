@@ -38,6 +38,7 @@ import { isReady, listServers } from "../../model/job/server.ts";
 import { countsAsJob, isSidecar, listComponents, mainId } from "../../model/job/components.ts";
 import { listLiveRecords, listRecords } from "../components.ts";
 import { canonicalJson } from "../digest.ts";
+import { awaitsDownload } from "../../model/data/hub.ts";
 
 /**
  * Throws with the name of the broken invariant unless all invariants of the state hold. The simulation uses the names
@@ -423,7 +424,9 @@ function checkQueue(view: StateView, jobs: readonly JobRecord[]): void {
       withOwnRecord,
       jobs.filter(
         ({ state, held, spec }) =>
-          state.kind === "queued" && !(state.waitsFor ?? held ?? spec.begin ?? spec.component?.main),
+          state.kind === "queued" &&
+          !(state.waitsFor ?? held ?? spec.begin ?? spec.component?.main) &&
+          !awaitsDownload(spec),
       ),
     ),
     "the queue has every queued job",
@@ -432,7 +435,11 @@ function checkQueue(view: StateView, jobs: readonly JobRecord[]): void {
   const places = [...view.arrays()].map((array) => {
     const ready = indexesOf(array.together).filter((index) => {
       const { state, held } = view.liveJob(memberId(array.id, index)) ?? {};
-      return state?.kind === "queued" && !(state.waitsFor ?? held ?? array.spec.begin);
+      return (
+        state?.kind === "queued" &&
+        !(state.waitsFor ?? held ?? array.spec.begin) &&
+        !awaitsDownload(array.spec)
+      );
     });
     return Math.min([...ready].length, view.placesLeft(array));
   });

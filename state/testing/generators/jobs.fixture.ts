@@ -3,7 +3,16 @@ import { indexSet } from "../../../model/index-set.ts";
 import { requeueOf, type JobUpdate } from "../../../model/job/job-change.ts";
 import { DEPENDENCY_RULES, PRIORITIES, type ArrayShape, type JobSpec } from "../../../model/job/job.ts";
 import { PURGE_AFTER_MS } from "../../apply/purge.ts";
-import { NODES, pickFrom, someJob, USERS, type Draw, type Fields, type Generators } from "./draw.fixture.ts";
+import {
+  NODES,
+  pickFrom,
+  someJob,
+  USERS,
+  type Draw,
+  type Fields,
+  type Generators,
+  someContent,
+} from "./draw.fixture.ts";
 import { drawSpec } from "./specs.fixture.ts";
 
 const SWEEP = { name: "search", file: "", trials: 3, atOnce: 2 };
@@ -11,6 +20,12 @@ const RULES = {
   metric: { name: "loss", goal: "minimize" },
   earlyStopping: { firstRung: 1, divisor: 2 },
 } as const;
+
+const HUB_DATA = {
+  name: "model",
+  from: "hf://org/model",
+  hub: { endpoint: "https://hub.example.com", commit: "c".repeat(40), key: "model", files: 1, bytes: 9 },
+};
 
 /** The commands that make, change and remove jobs and sweeps. */
 export const JOB_GENERATORS = {
@@ -21,6 +36,7 @@ export const JOB_GENERATORS = {
       const spec: JobSpec = {
         ...drawSpec(draw),
         ...drawTies(draw),
+        ...(c % 20 === 3 && { data: [HUB_DATA] }),
         ...(c % 5 === 1 && { deadline: at + (a % 50) * 1_000 }),
       };
       return {
@@ -40,6 +56,13 @@ export const JOB_GENERATORS = {
     make: (draw) => ({ requestId: draw.requestId, by: draw.by, ...drawChange(draw) }),
   },
   beginDue: { weight: 3, make: () => ({}) },
+  noteDownload: {
+    weight: 3,
+    make: ({ a }) => ({ key: HUB_DATA.hub.key, content: a % 4 === 0 ? null : someContent(0) }),
+  },
+  failDownload: {
+    make: ({ state, a }) => ({ job: someJob(state, a, state.waitingWithHubData()), reason: "gated" }),
+  },
   cancelLate: { weight: 3, make: () => ({}) },
   noteDiskSpace: {
     weight: 2,
