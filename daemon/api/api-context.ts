@@ -34,6 +34,8 @@ export interface ApiContext {
    * if this daemon does not lead.
    */
   readonly activityOf: (node: NodeId, job: JobId, attempt: number) => PartActivity | null;
+  /** How far the download of these files of the hub has come, for users; undefined while this daemon does not lead. */
+  readonly downloadOf: (key: string) => string | undefined;
   /** The prefetches for the job's next attempt; empty while this daemon does not lead. */
   readonly prefetchOf: (job: JobId) => readonly PrefetchStatus[];
   /** Proposes the command while the job is frozen at its mark. Does nothing if the job has left the mark, or this daemon does not lead. */

@@ -133,6 +133,7 @@ export function contextOf(store: MemoryStore | null, over: Partial<ApiContext> =
     silentMs: () => null,
     gpuMeterOf: () => null,
     activityOf: () => null,
+    downloadOf: () => undefined,
     prefetchOf: () => [],
     stopAtMark: () => Promise.resolve(),
     version: "0.0.0",

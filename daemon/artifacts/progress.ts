@@ -19,6 +19,10 @@ export class ProgressMeter {
     this.#movedMs = performance.now();
   };
 
+  get bytesLeft(): number {
+    return this.#totalBytes - this.#bytes;
+  }
+
   get idleMs(): number {
     return performance.now() - this.#movedMs;
   }

@@ -128,7 +128,7 @@ export class CopySpace {
         .values()
         .some((other) => other !== wanted.part && isStopping(other));
       if (performance.now() >= (awaitsStop ? stopsEndMs : (evictionEndsMs ?? 0))) {
-        const isEvicting = this.#askForEviction(wanted);
+        const isEvicting = this.askForEviction(wanted);
         const refusal = await this.#refuse(wanted);
         if ("outage" in refusal) return refusal;
         // It stays for the eviction, or to try whether its files are sparse.
@@ -137,7 +137,7 @@ export class CopySpace {
         const graceMs = (await this.#options.newestUseOfCache()) + GRACE_MS_MIN - Date.now();
         evictionEndsMs = performance.now() + Math.min(Math.max(0, graceMs), GRACE_MS_MIN) + EVICTION_MS_MAX;
       }
-      if (evictionEndsMs !== undefined) this.#askForEviction(wanted);
+      if (evictionEndsMs !== undefined) this.askForEviction(wanted);
       await sleep(LOOK_MS, undefined, { signal });
     }
     return this.#copy(wanted, copy);
@@ -193,7 +193,7 @@ export class CopySpace {
   }
 
   /** False if even an empty disk is too small. */
-  #askForEviction({ part, bytes }: WantedCopy): boolean {
+  askForEviction({ part, bytes }: Pick<WantedCopy, "part" | "bytes">): boolean {
     const disk = fs.statfsSync(this.#options.folder);
     const freeBytesMin = bytes + this.#measureMargin(disk, this.#listNeighbours(part));
     if (freeBytesMin > disk.blocks * disk.bsize) return false;

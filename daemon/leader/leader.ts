@@ -32,6 +32,7 @@ import { Replication } from "./replication.ts";
 import { startHangs } from "./hangs.ts";
 import { startNodeTimeouts } from "./node-timeouts.ts";
 import { startDiskShortages } from "./disk-shortages.ts";
+import { HubDownloads } from "./hub-downloads.ts";
 
 const TOKEN_BYTES = 24;
 
@@ -66,6 +67,7 @@ export class Leader {
     readonly sessions: Sessions;
     readonly leases: Leases;
     readonly prefetching: Prefetching | undefined;
+    readonly downloads: HubDownloads | undefined;
     readonly markStops: MarkStops | undefined;
     readonly stops: readonly (() => void)[];
   } | null = null;
@@ -106,6 +108,10 @@ export class Leader {
   }
 
   /** Empty while this daemon does not lead. */
+  downloadOf(key: string): string | undefined {
+    return this.#term?.downloads?.statusOf(key);
+  }
+
   prefetchOf(job: JobId): ReturnType<Prefetching["statusOf"]> {
     return this.#term?.prefetching?.statusOf(job) ?? [];
   }
@@ -132,9 +138,11 @@ export class Leader {
     sessions.start();
     const token = (): string => randomBytes(TOKEN_BYTES).toString("base64url");
     const prefetching = peers && new Prefetching({ store, prefetch: prefetchThrough(peers), now, log });
+    const downloads = peers && new HubDownloads({ store, peers, now, log });
     const markStops = peers && new MarkStops({ store, peers, now });
     const stops = [
       () => prefetching?.stop(),
+      () => downloads?.stop(),
       () => leases.stop(),
       () => sessions.stop(),
       startMembership(store, directory),
@@ -160,7 +168,7 @@ export class Leader {
       startWitnesses({ store, leases, now, log }),
       startBootstrap({ store, commands: meshBootstrap ?? [], log }),
     ];
-    this.#term = { number: term, sessions, leases, prefetching, markStops, stops };
+    this.#term = { number: term, sessions, leases, prefetching, downloads, markStops, stops };
   }
 
   #end(): void {

@@ -543,6 +543,7 @@ export class Daemon {
       now: this.#clock.now,
       silentMs: (node) => this.#raft.replica?.leader.silentMs(node) ?? null,
       gpuMeterOf: (node) => this.#raft.replica?.leader.gpuMeterOf(node) ?? null,
+      downloadOf: (key) => this.#raft.replica?.leader.downloadOf(key),
       prefetchOf: (job) => this.#raft.replica?.leader.prefetchOf(job) ?? [],
       stopAtMark: async (command, job) => this.#raft.replica?.leader.markStops?.propose(command, [job]),
       activityOf: (...which) => this.#raft.replica?.leader.activityOf(...which) ?? null,

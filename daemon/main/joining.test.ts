@@ -79,6 +79,7 @@ beforeEach(async () => {
     silentMs: unknown,
     gpuMeterOf: unknown,
     activityOf: unknown,
+    downloadOf: () => undefined,
     prefetchOf: () => [],
     stopAtMark: () => Promise.resolve(),
     version: "0",

@@ -50,8 +50,10 @@ import { unary } from "../mesh/peer-handlers.ts";
 import type { FolderServer } from "../volumes/sftp/folder-server.ts";
 import type { HttpService } from "../http/http-service.ts";
 import type { Replica } from "./replica.ts";
+import { uploadCalls } from "../node/artifact-services/upload-calls.ts";
 import { holderCalls } from "../node/artifact-services/result-calls.ts";
 import { checkpointPeerCalls } from "../node/artifact-services/checkpoint-calls.ts";
+import { hubCalls } from "../node/artifact-services/hub-calls.ts";
 
 /** These read or write the scratch disk. While it is not mounted, a missing file must not count as lost. */
 const NEEDS_SCRATCH =
@@ -190,7 +192,9 @@ function peerService(options: ServersOptions): PeerHandlers {
     ...checkpointPeerCalls(options),
     ...markPeerCalls(options.agent),
     Prefetch: prefetchCall(options.prefetcher),
+    ...hubCalls(options),
     ControlOwnJob: unary((call) => serveOwnJob(context, call.request, callingDaemon(call))),
+    ...uploadCalls(options),
     ...holderCalls({ ...options, peers: context.peers }),
     ...holderReportCalls(context),
     ClearJobs: (call, callback) => {

@@ -1,4 +1,4 @@
-import type { JobSummary } from "../../model/job/job.ts";
+import type { JobSummary, Submission } from "../../model/job/job.ts";
 import type { ProviderRecord } from "../../model/pool/provider.ts";
 import type { PoolSettings } from "../../model/pool/pool.ts";
 import { splitSecretName } from "../../model/secrets/personal.ts";
@@ -9,6 +9,7 @@ import {
   secretsIn,
   volumeSecretName,
   type Secret,
+  HUB_TOKEN,
 } from "../../model/secrets/secret.ts";
 import { listWithheld } from "../../state/secret-access.ts";
 import type { StateView } from "../../state/state-view.ts";
@@ -39,6 +40,17 @@ export function secretsOfJob(
     registryPassword: password,
     ...(ofVolumes.length > 0 && { volumes: Object.fromEntries(ofVolumes) as Record<string, string> }),
   };
+}
+
+/** Undefined for a job without one. */
+export function openHubToken(
+  view: StateView,
+  { requestId, spec }: Pick<Submission, "requestId" | "spec">,
+): string | undefined {
+  const token = spec.hubToken && valueOf(view, { name: HUB_TOKEN, ...spec.hubToken }, ownerOfJob(requestId));
+  if (token === null)
+    throw new Error("the job's token for the hub can no longer be read: submit the job again");
+  return token;
 }
 
 /**

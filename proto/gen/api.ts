@@ -108,6 +108,7 @@ import type { HeldJobsReply as _gpumesh_v1_HeldJobsReply, HeldJobsReply__Output 
 import type { HeldJobsRequest as _gpumesh_v1_HeldJobsRequest, HeldJobsRequest__Output as _gpumesh_v1_HeldJobsRequest__Output } from './gpumesh/v1/HeldJobsRequest.ts';
 import type { HeldLogChunk as _gpumesh_v1_HeldLogChunk, HeldLogChunk__Output as _gpumesh_v1_HeldLogChunk__Output } from './gpumesh/v1/HeldLogChunk.ts';
 import type { HeldShare as _gpumesh_v1_HeldShare, HeldShare__Output as _gpumesh_v1_HeldShare__Output } from './gpumesh/v1/HeldShare.ts';
+import type { HeldUploadRequest as _gpumesh_v1_HeldUploadRequest, HeldUploadRequest__Output as _gpumesh_v1_HeldUploadRequest__Output } from './gpumesh/v1/HeldUploadRequest.ts';
 import type { IdleJob as _gpumesh_v1_IdleJob, IdleJob__Output as _gpumesh_v1_IdleJob__Output } from './gpumesh/v1/IdleJob.ts';
 import type { IdleTimes as _gpumesh_v1_IdleTimes, IdleTimes__Output as _gpumesh_v1_IdleTimes__Output } from './gpumesh/v1/IdleTimes.ts';
 import type { Interface as _gpumesh_v1_Interface, Interface__Output as _gpumesh_v1_Interface__Output } from './gpumesh/v1/Interface.ts';
@@ -188,6 +189,7 @@ import type { NamedMarkCheck as _gpumesh_v1_NamedMarkCheck, NamedMarkCheck__Outp
 import type { NamedMarkObservation as _gpumesh_v1_NamedMarkObservation, NamedMarkObservation__Output as _gpumesh_v1_NamedMarkObservation__Output } from './gpumesh/v1/NamedMarkObservation.ts';
 import type { NetworkCut as _gpumesh_v1_NetworkCut, NetworkCut__Output as _gpumesh_v1_NetworkCut__Output } from './gpumesh/v1/NetworkCut.ts';
 import type { Node as _gpumesh_v1_Node, Node__Output as _gpumesh_v1_Node__Output } from './gpumesh/v1/Node.ts';
+import type { NodeLauncher as _gpumesh_v1_NodeLauncher, NodeLauncher__Output as _gpumesh_v1_NodeLauncher__Output } from './gpumesh/v1/NodeLauncher.ts';
 import type { NodeWait as _gpumesh_v1_NodeWait, NodeWait__Output as _gpumesh_v1_NodeWait__Output } from './gpumesh/v1/NodeWait.ts';
 import type { NoteCheckpointReply as _gpumesh_v1_NoteCheckpointReply, NoteCheckpointReply__Output as _gpumesh_v1_NoteCheckpointReply__Output } from './gpumesh/v1/NoteCheckpointReply.ts';
 import type { NoteCheckpointRequest as _gpumesh_v1_NoteCheckpointRequest, NoteCheckpointRequest__Output as _gpumesh_v1_NoteCheckpointRequest__Output } from './gpumesh/v1/NoteCheckpointRequest.ts';
@@ -226,6 +228,7 @@ import type { RdmaPort as _gpumesh_v1_RdmaPort, RdmaPort__Output as _gpumesh_v1_
 import type { ReadContentRequest as _gpumesh_v1_ReadContentRequest, ReadContentRequest__Output as _gpumesh_v1_ReadContentRequest__Output } from './gpumesh/v1/ReadContentRequest.ts';
 import type { ReadHeldLogRequest as _gpumesh_v1_ReadHeldLogRequest, ReadHeldLogRequest__Output as _gpumesh_v1_ReadHeldLogRequest__Output } from './gpumesh/v1/ReadHeldLogRequest.ts';
 import type { ReadJobFileRequest as _gpumesh_v1_ReadJobFileRequest, ReadJobFileRequest__Output as _gpumesh_v1_ReadJobFileRequest__Output } from './gpumesh/v1/ReadJobFileRequest.ts';
+import type { ReadJobUploadRequest as _gpumesh_v1_ReadJobUploadRequest, ReadJobUploadRequest__Output as _gpumesh_v1_ReadJobUploadRequest__Output } from './gpumesh/v1/ReadJobUploadRequest.ts';
 import type { ReadLogRequest as _gpumesh_v1_ReadLogRequest, ReadLogRequest__Output as _gpumesh_v1_ReadLogRequest__Output } from './gpumesh/v1/ReadLogRequest.ts';
 import type { ReleaseNodesRequest as _gpumesh_v1_ReleaseNodesRequest, ReleaseNodesRequest__Output as _gpumesh_v1_ReleaseNodesRequest__Output } from './gpumesh/v1/ReleaseNodesRequest.ts';
 import type { RemoveJobsReply as _gpumesh_v1_RemoveJobsReply, RemoveJobsReply__Output as _gpumesh_v1_RemoveJobsReply__Output } from './gpumesh/v1/RemoveJobsReply.ts';
@@ -439,6 +442,7 @@ export interface ProtoGrpcType {
       HeldJobsRequest: MessageTypeDefinition<_gpumesh_v1_HeldJobsRequest, _gpumesh_v1_HeldJobsRequest__Output>
       HeldLogChunk: MessageTypeDefinition<_gpumesh_v1_HeldLogChunk, _gpumesh_v1_HeldLogChunk__Output>
       HeldShare: MessageTypeDefinition<_gpumesh_v1_HeldShare, _gpumesh_v1_HeldShare__Output>
+      HeldUploadRequest: MessageTypeDefinition<_gpumesh_v1_HeldUploadRequest, _gpumesh_v1_HeldUploadRequest__Output>
       IdleJob: MessageTypeDefinition<_gpumesh_v1_IdleJob, _gpumesh_v1_IdleJob__Output>
       IdleTimes: MessageTypeDefinition<_gpumesh_v1_IdleTimes, _gpumesh_v1_IdleTimes__Output>
       Interface: MessageTypeDefinition<_gpumesh_v1_Interface, _gpumesh_v1_Interface__Output>
@@ -520,6 +524,7 @@ export interface ProtoGrpcType {
       NamedMarkObservation: MessageTypeDefinition<_gpumesh_v1_NamedMarkObservation, _gpumesh_v1_NamedMarkObservation__Output>
       NetworkCut: MessageTypeDefinition<_gpumesh_v1_NetworkCut, _gpumesh_v1_NetworkCut__Output>
       Node: MessageTypeDefinition<_gpumesh_v1_Node, _gpumesh_v1_Node__Output>
+      NodeLauncher: MessageTypeDefinition<_gpumesh_v1_NodeLauncher, _gpumesh_v1_NodeLauncher__Output>
       NodeWait: MessageTypeDefinition<_gpumesh_v1_NodeWait, _gpumesh_v1_NodeWait__Output>
       NoteCheckpointReply: MessageTypeDefinition<_gpumesh_v1_NoteCheckpointReply, _gpumesh_v1_NoteCheckpointReply__Output>
       NoteCheckpointRequest: MessageTypeDefinition<_gpumesh_v1_NoteCheckpointRequest, _gpumesh_v1_NoteCheckpointRequest__Output>
@@ -558,6 +563,7 @@ export interface ProtoGrpcType {
       ReadContentRequest: MessageTypeDefinition<_gpumesh_v1_ReadContentRequest, _gpumesh_v1_ReadContentRequest__Output>
       ReadHeldLogRequest: MessageTypeDefinition<_gpumesh_v1_ReadHeldLogRequest, _gpumesh_v1_ReadHeldLogRequest__Output>
       ReadJobFileRequest: MessageTypeDefinition<_gpumesh_v1_ReadJobFileRequest, _gpumesh_v1_ReadJobFileRequest__Output>
+      ReadJobUploadRequest: MessageTypeDefinition<_gpumesh_v1_ReadJobUploadRequest, _gpumesh_v1_ReadJobUploadRequest__Output>
       ReadLogRequest: MessageTypeDefinition<_gpumesh_v1_ReadLogRequest, _gpumesh_v1_ReadLogRequest__Output>
       ReleaseNodesRequest: MessageTypeDefinition<_gpumesh_v1_ReleaseNodesRequest, _gpumesh_v1_ReleaseNodesRequest__Output>
       RemoveJobsReply: MessageTypeDefinition<_gpumesh_v1_RemoveJobsReply, _gpumesh_v1_RemoveJobsReply__Output>

@@ -524,8 +524,13 @@ interface Invocation__Output {
    * Says that a node has used another image.
    */
   'imageWarning'?: (string);
+  /**
+   * `image` with that digest, if a registry has it.
+   */
+  'pinnedImage'?: (string);
   '_imageDigest'?: "imageDigest";
   '_imageWarning'?: "imageWarning";
+  '_pinnedImage'?: "pinnedImage";
 }
 /**
  * The newest checkpoint of a job.
@@ -2253,7 +2258,12 @@ interface DataSet__Output {
    * Only jobs of this workspace read it; absent if all share it.
    */
   'workspace'?: (string);
+  /**
+   * The digest of its content, as in the `specJson` of the jobs that read it.
+   */
+  'version'?: (string);
   '_workspace'?: "workspace";
+  '_version'?: "version";
 }
 interface FileServer__Output {
   'name': (string);
@@ -3105,6 +3115,15 @@ interface FileCalls {
     /** Read a damaged file as it is, instead of failing with DATA_LOSS. */
     readonly unchecked?: boolean;
   }): AsyncIterable<Uint8Array>;
+  /**
+   * The job's uploaded code as a tar file, for its user and for operators. It has no bytes if the job has no code. With
+   * `data`, it is the uploaded folder of that name instead.
+   */
+  readJobUpload(id: number, options?: {
+    readonly data?: string;
+    readonly offset?: number;
+    readonly signal?: AbortSignal;
+  }): AsyncIterable<Uint8Array>;
   /** The digest of each 4 MiB of a result; none if its node has none. */
   jobFileDigests(id: number, file: JobFile, options?: {
     readonly attempt?: number;
@@ -3797,6 +3816,11 @@ interface ExecOptions extends CommandOptions {
   readonly rank?: number;
   /** Instead of a rank: a node of the job, which may have no rank. */
   readonly node?: string;
+  /** Gives the command the variables of a job that runs it on every node, such as torchrun's. */
+  readonly launcher?: {
+    /** 0 for one process for each GPU. */
+    readonly processesPerNode: number;
+  };
 }
 /**
  * A command that the user runs in a job or on a node. If the connection to it breaks, the client connects again,

@@ -58,6 +58,7 @@ import type { ExportJobRequest as _gpumesh_v1_ExportJobRequest, ExportJobRequest
 import type { ExportStatus as _gpumesh_v1_ExportStatus, ExportStatus__Output as _gpumesh_v1_ExportStatus__Output } from './gpumesh/v1/ExportStatus.ts';
 import type { Fault as _gpumesh_v1_Fault, Fault__Output as _gpumesh_v1_Fault__Output } from './gpumesh/v1/Fault.ts';
 import type { Fence as _gpumesh_v1_Fence, Fence__Output as _gpumesh_v1_Fence__Output } from './gpumesh/v1/Fence.ts';
+import type { FetchFromHubRequest as _gpumesh_v1_FetchFromHubRequest, FetchFromHubRequest__Output as _gpumesh_v1_FetchFromHubRequest__Output } from './gpumesh/v1/FetchFromHubRequest.ts';
 import type { FetchResultsRequest as _gpumesh_v1_FetchResultsRequest, FetchResultsRequest__Output as _gpumesh_v1_FetchResultsRequest__Output } from './gpumesh/v1/FetchResultsRequest.ts';
 import type { FilePiece as _gpumesh_v1_FilePiece, FilePiece__Output as _gpumesh_v1_FilePiece__Output } from './gpumesh/v1/FilePiece.ts';
 import type { FindEndedJobsReply as _gpumesh_v1_FindEndedJobsReply, FindEndedJobsReply__Output as _gpumesh_v1_FindEndedJobsReply__Output } from './gpumesh/v1/FindEndedJobsReply.ts';
@@ -86,11 +87,15 @@ import type { HeldJobsReply as _gpumesh_v1_HeldJobsReply, HeldJobsReply__Output 
 import type { HeldJobsRequest as _gpumesh_v1_HeldJobsRequest, HeldJobsRequest__Output as _gpumesh_v1_HeldJobsRequest__Output } from './gpumesh/v1/HeldJobsRequest.ts';
 import type { HeldLogChunk as _gpumesh_v1_HeldLogChunk, HeldLogChunk__Output as _gpumesh_v1_HeldLogChunk__Output } from './gpumesh/v1/HeldLogChunk.ts';
 import type { HeldShare as _gpumesh_v1_HeldShare, HeldShare__Output as _gpumesh_v1_HeldShare__Output } from './gpumesh/v1/HeldShare.ts';
+import type { HeldUploadRequest as _gpumesh_v1_HeldUploadRequest, HeldUploadRequest__Output as _gpumesh_v1_HeldUploadRequest__Output } from './gpumesh/v1/HeldUploadRequest.ts';
 import type { Hello as _gpumesh_v1_Hello, Hello__Output as _gpumesh_v1_Hello__Output } from './gpumesh/v1/Hello.ts';
 import type { HoldAnswer as _gpumesh_v1_HoldAnswer, HoldAnswer__Output as _gpumesh_v1_HoldAnswer__Output } from './gpumesh/v1/HoldAnswer.ts';
 import type { HoldPing as _gpumesh_v1_HoldPing, HoldPing__Output as _gpumesh_v1_HoldPing__Output } from './gpumesh/v1/HoldPing.ts';
 import type { HttpPiece as _gpumesh_v1_HttpPiece, HttpPiece__Output as _gpumesh_v1_HttpPiece__Output } from './gpumesh/v1/HttpPiece.ts';
 import type { HttpRequest as _gpumesh_v1_HttpRequest, HttpRequest__Output as _gpumesh_v1_HttpRequest__Output } from './gpumesh/v1/HttpRequest.ts';
+import type { HubFiles as _gpumesh_v1_HubFiles, HubFiles__Output as _gpumesh_v1_HubFiles__Output } from './gpumesh/v1/HubFiles.ts';
+import type { HubNodeReply as _gpumesh_v1_HubNodeReply, HubNodeReply__Output as _gpumesh_v1_HubNodeReply__Output } from './gpumesh/v1/HubNodeReply.ts';
+import type { HubProgress as _gpumesh_v1_HubProgress, HubProgress__Output as _gpumesh_v1_HubProgress__Output } from './gpumesh/v1/HubProgress.ts';
 import type { IdleTimes as _gpumesh_v1_IdleTimes, IdleTimes__Output as _gpumesh_v1_IdleTimes__Output } from './gpumesh/v1/IdleTimes.ts';
 import type { IndexRun as _gpumesh_v1_IndexRun, IndexRun__Output as _gpumesh_v1_IndexRun__Output } from './gpumesh/v1/IndexRun.ts';
 import type { InstallCertificateReply as _gpumesh_v1_InstallCertificateReply, InstallCertificateReply__Output as _gpumesh_v1_InstallCertificateReply__Output } from './gpumesh/v1/InstallCertificateReply.ts';
@@ -157,6 +162,7 @@ import type { NamedMarkObservation as _gpumesh_v1_NamedMarkObservation, NamedMar
 import type { NetworkCut as _gpumesh_v1_NetworkCut, NetworkCut__Output as _gpumesh_v1_NetworkCut__Output } from './gpumesh/v1/NetworkCut.ts';
 import type { Node as _gpumesh_v1_Node, Node__Output as _gpumesh_v1_Node__Output } from './gpumesh/v1/Node.ts';
 import type { NodeCertificateClient as _gpumesh_v1_NodeCertificateClient, NodeCertificateDefinition as _gpumesh_v1_NodeCertificateDefinition } from './gpumesh/v1/NodeCertificate.ts';
+import type { NodeLauncher as _gpumesh_v1_NodeLauncher, NodeLauncher__Output as _gpumesh_v1_NodeLauncher__Output } from './gpumesh/v1/NodeLauncher.ts';
 import type { NodeWait as _gpumesh_v1_NodeWait, NodeWait__Output as _gpumesh_v1_NodeWait__Output } from './gpumesh/v1/NodeWait.ts';
 import type { NotLeader as _gpumesh_v1_NotLeader, NotLeader__Output as _gpumesh_v1_NotLeader__Output } from './gpumesh/v1/NotLeader.ts';
 import type { NoteCheckpointReply as _gpumesh_v1_NoteCheckpointReply, NoteCheckpointReply__Output as _gpumesh_v1_NoteCheckpointReply__Output } from './gpumesh/v1/NoteCheckpointReply.ts';
@@ -202,6 +208,7 @@ import type { RdmaPort as _gpumesh_v1_RdmaPort, RdmaPort__Output as _gpumesh_v1_
 import type { ReadContentRequest as _gpumesh_v1_ReadContentRequest, ReadContentRequest__Output as _gpumesh_v1_ReadContentRequest__Output } from './gpumesh/v1/ReadContentRequest.ts';
 import type { ReadHeldLogRequest as _gpumesh_v1_ReadHeldLogRequest, ReadHeldLogRequest__Output as _gpumesh_v1_ReadHeldLogRequest__Output } from './gpumesh/v1/ReadHeldLogRequest.ts';
 import type { ReadJobFileRequest as _gpumesh_v1_ReadJobFileRequest, ReadJobFileRequest__Output as _gpumesh_v1_ReadJobFileRequest__Output } from './gpumesh/v1/ReadJobFileRequest.ts';
+import type { ReadJobUploadRequest as _gpumesh_v1_ReadJobUploadRequest, ReadJobUploadRequest__Output as _gpumesh_v1_ReadJobUploadRequest__Output } from './gpumesh/v1/ReadJobUploadRequest.ts';
 import type { ReadLogRequest as _gpumesh_v1_ReadLogRequest, ReadLogRequest__Output as _gpumesh_v1_ReadLogRequest__Output } from './gpumesh/v1/ReadLogRequest.ts';
 import type { RelayBytes as _gpumesh_v1_RelayBytes, RelayBytes__Output as _gpumesh_v1_RelayBytes__Output } from './gpumesh/v1/RelayBytes.ts';
 import type { ReleaseNodesRequest as _gpumesh_v1_ReleaseNodesRequest, ReleaseNodesRequest__Output as _gpumesh_v1_ReleaseNodesRequest__Output } from './gpumesh/v1/ReleaseNodesRequest.ts';
@@ -350,6 +357,7 @@ export interface ProtoGrpcType {
       ExportStatus: MessageTypeDefinition<_gpumesh_v1_ExportStatus, _gpumesh_v1_ExportStatus__Output>
       Fault: MessageTypeDefinition<_gpumesh_v1_Fault, _gpumesh_v1_Fault__Output>
       Fence: MessageTypeDefinition<_gpumesh_v1_Fence, _gpumesh_v1_Fence__Output>
+      FetchFromHubRequest: MessageTypeDefinition<_gpumesh_v1_FetchFromHubRequest, _gpumesh_v1_FetchFromHubRequest__Output>
       FetchResultsRequest: MessageTypeDefinition<_gpumesh_v1_FetchResultsRequest, _gpumesh_v1_FetchResultsRequest__Output>
       FilePiece: MessageTypeDefinition<_gpumesh_v1_FilePiece, _gpumesh_v1_FilePiece__Output>
       FindEndedJobsReply: MessageTypeDefinition<_gpumesh_v1_FindEndedJobsReply, _gpumesh_v1_FindEndedJobsReply__Output>
@@ -378,11 +386,15 @@ export interface ProtoGrpcType {
       HeldJobsRequest: MessageTypeDefinition<_gpumesh_v1_HeldJobsRequest, _gpumesh_v1_HeldJobsRequest__Output>
       HeldLogChunk: MessageTypeDefinition<_gpumesh_v1_HeldLogChunk, _gpumesh_v1_HeldLogChunk__Output>
       HeldShare: MessageTypeDefinition<_gpumesh_v1_HeldShare, _gpumesh_v1_HeldShare__Output>
+      HeldUploadRequest: MessageTypeDefinition<_gpumesh_v1_HeldUploadRequest, _gpumesh_v1_HeldUploadRequest__Output>
       Hello: MessageTypeDefinition<_gpumesh_v1_Hello, _gpumesh_v1_Hello__Output>
       HoldAnswer: MessageTypeDefinition<_gpumesh_v1_HoldAnswer, _gpumesh_v1_HoldAnswer__Output>
       HoldPing: MessageTypeDefinition<_gpumesh_v1_HoldPing, _gpumesh_v1_HoldPing__Output>
       HttpPiece: MessageTypeDefinition<_gpumesh_v1_HttpPiece, _gpumesh_v1_HttpPiece__Output>
       HttpRequest: MessageTypeDefinition<_gpumesh_v1_HttpRequest, _gpumesh_v1_HttpRequest__Output>
+      HubFiles: MessageTypeDefinition<_gpumesh_v1_HubFiles, _gpumesh_v1_HubFiles__Output>
+      HubNodeReply: MessageTypeDefinition<_gpumesh_v1_HubNodeReply, _gpumesh_v1_HubNodeReply__Output>
+      HubProgress: MessageTypeDefinition<_gpumesh_v1_HubProgress, _gpumesh_v1_HubProgress__Output>
       IdleTimes: MessageTypeDefinition<_gpumesh_v1_IdleTimes, _gpumesh_v1_IdleTimes__Output>
       IndexRun: MessageTypeDefinition<_gpumesh_v1_IndexRun, _gpumesh_v1_IndexRun__Output>
       InstallCertificateReply: MessageTypeDefinition<_gpumesh_v1_InstallCertificateReply, _gpumesh_v1_InstallCertificateReply__Output>
@@ -453,6 +465,7 @@ export interface ProtoGrpcType {
        * The leader calls this on each node during a rotation of the CA key. Only daemons may call it.
        */
       NodeCertificate: SubtypeConstructor<typeof grpc.Client, _gpumesh_v1_NodeCertificateClient> & { service: _gpumesh_v1_NodeCertificateDefinition }
+      NodeLauncher: MessageTypeDefinition<_gpumesh_v1_NodeLauncher, _gpumesh_v1_NodeLauncher__Output>
       NodeWait: MessageTypeDefinition<_gpumesh_v1_NodeWait, _gpumesh_v1_NodeWait__Output>
       NotLeader: MessageTypeDefinition<_gpumesh_v1_NotLeader, _gpumesh_v1_NotLeader__Output>
       NoteCheckpointReply: MessageTypeDefinition<_gpumesh_v1_NoteCheckpointReply, _gpumesh_v1_NoteCheckpointReply__Output>
@@ -505,6 +518,7 @@ export interface ProtoGrpcType {
       ReadContentRequest: MessageTypeDefinition<_gpumesh_v1_ReadContentRequest, _gpumesh_v1_ReadContentRequest__Output>
       ReadHeldLogRequest: MessageTypeDefinition<_gpumesh_v1_ReadHeldLogRequest, _gpumesh_v1_ReadHeldLogRequest__Output>
       ReadJobFileRequest: MessageTypeDefinition<_gpumesh_v1_ReadJobFileRequest, _gpumesh_v1_ReadJobFileRequest__Output>
+      ReadJobUploadRequest: MessageTypeDefinition<_gpumesh_v1_ReadJobUploadRequest, _gpumesh_v1_ReadJobUploadRequest__Output>
       ReadLogRequest: MessageTypeDefinition<_gpumesh_v1_ReadLogRequest, _gpumesh_v1_ReadLogRequest__Output>
       RelayBytes: MessageTypeDefinition<_gpumesh_v1_RelayBytes, _gpumesh_v1_RelayBytes__Output>
       ReleaseNodesRequest: MessageTypeDefinition<_gpumesh_v1_ReleaseNodesRequest, _gpumesh_v1_ReleaseNodesRequest__Output>

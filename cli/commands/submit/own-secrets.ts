@@ -4,6 +4,8 @@ import { componentPath } from "../../../model/job/component-path.ts";
 import { listSecretsByComponent } from "../../../model/secrets/secret.ts";
 import type { Mesh } from "../../client/client.ts";
 import { resolveReferences } from "./references.ts";
+import { HUB_SCHEME } from "../../../model/data/hub.ts";
+import { readHubLogin } from "./hub-login.ts";
 
 /** The job file with its references resolved, and all values that the caller has for its secrets. */
 export async function withCallerSecrets(
@@ -16,8 +18,18 @@ export async function withCallerSecrets(
   return { jobFile, secrets: { ...(await ownSecrets(cli, jobFile)), ...secrets } };
 }
 
-/** Values from the caller's environment for the secrets that have no value in the job file. */
+/** Values from the caller's environment for the secrets that have no value in the job file, and for the hub. */
 export async function ownSecrets(
+  cli: Pick<Cli, "environment">,
+  jobFile: string,
+): Promise<Readonly<Record<string, string>>> {
+  return {
+    ...(jobFile.includes(HUB_SCHEME) && readHubLogin(cli.environment)),
+    ...(await findOpenSecrets(cli, jobFile)),
+  };
+}
+
+async function findOpenSecrets(
   { environment }: Pick<Cli, "environment">,
   jobFile: string,
 ): Promise<Readonly<Record<string, string>>> {

@@ -1,5 +1,5 @@
 import { defined } from "../../../model/defined.ts";
-import { describePrefetch } from "./present-prefetch.ts";
+import { describePrefetch, withDownloadStatus } from "./present-prefetch.ts";
 import { changesThatStart, type Change } from "../../../scheduler/explain/changes.ts";
 import { asSubmitted, Forecast, type Decide, type Decision } from "../../../scheduler/explain/decision.ts";
 import { describeFairPreemption } from "../../../scheduler/explain/fair-preemption.ts";
@@ -59,7 +59,9 @@ export function explainCalls(decide: Decide) {
     const cause = lacksNodes ? withVictims(reason, job, { view, user, now }) : reason;
     return {
       outcome: "waits",
-      summary: isDeferred(job) ? cause : withTurn(cause, view, job, now),
+      summary: isDeferred(job)
+        ? withDownloadStatus(cause, job.spec, context)
+        : withTurn(cause, view, job, now),
       wait,
       changes,
       ...starts,

@@ -40,6 +40,8 @@ import { findSweep, stopSweep } from "./sweep-calls.ts";
 import { withLiveReading } from "./present-trials.ts";
 import { isSidecar, nameComponent } from "../../../model/job/components.ts";
 import { presentComponents } from "./present-components.ts";
+import { awaitsDownload } from "../../../model/data/hub.ts";
+import { withDownloadStatus } from "./present-prefetch.ts";
 
 type StateView = ReturnType<Store["view"]>;
 
@@ -237,10 +239,15 @@ export function findAny(store: Store, id: number): JobSummary | JobArray {
 export function presentAny(
   view: StateView,
   found: JobSummary | JobArray,
-  context: Pick<ApiContext, "now" | "activityOf">,
+  context: Pick<ApiContext, "now" | "activityOf" | "downloadOf">,
 ): Job {
-  if ("together" in found) return presentArray(view, found, context.now());
-  return presentComponents(view, found, (record) => presentRecord(view, record, context));
+  const job =
+    "together" in found
+      ? presentArray(view, found, context.now())
+      : presentComponents(view, found, (record) => presentRecord(view, record, context));
+  return awaitsDownload(found.spec)
+    ? { ...job, reason: withDownloadStatus(job.reason ?? "", found.spec, context) }
+    : job;
 }
 
 function presentRecord(

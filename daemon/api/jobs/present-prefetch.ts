@@ -1,4 +1,7 @@
 import type { PrefetchStatus } from "../../orders/prefetch-status.ts";
+import { describeDownload, isDownloading } from "../../../model/data/hub.ts";
+import type { JobSpec } from "../../../model/job/job.ts";
+import type { ApiContext } from "../api-context.ts";
 
 const NODES_NAMED_MAX = 3;
 
@@ -17,3 +20,14 @@ export function describePrefetch(statuses: readonly PrefetchStatus[]): string | 
 }
 
 const WORDS = { waiting: "waiting", fetching: "fetching", done: "done", failed: "not fetched" } as const;
+
+/** Adds the progress to a reason that names a download. */
+export function withDownloadStatus(
+  reason: string,
+  { data }: Pick<JobSpec, "data">,
+  { downloadOf }: Pick<ApiContext, "downloadOf">,
+): string {
+  const download = data?.find(isDownloading);
+  const progress = download?.hub && downloadOf(download.hub.key);
+  return progress ? reason.replace(describeDownload(download), (text) => `${text}: ${progress}`) : reason;
+}

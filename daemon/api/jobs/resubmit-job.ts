@@ -54,6 +54,8 @@ import type { StateView } from "../../../state/state-view.ts";
 import { ExportCheck } from "./export-check.ts";
 import { noteSameSetups } from "./same-setups.ts";
 import { findAddedExport } from "../../../model/job/export.ts";
+import { SourcePinner } from "./data-sources.ts";
+import { openHubToken } from "../../orders/open-secrets.ts";
 
 /** Merging into a list takes quadratic time. */
 const SETTINGS_LENGTH_MAX = 32_768;
@@ -185,7 +187,13 @@ async function rerun(
   const noted = noteSameSetups(changed.spec, unchanged, earlier.spec.resumes);
   const followed = followReruns(store.view(), { spec: noted, submittedBy: user.name }, array?.indexes);
   if ("why" in followed) throw refuseUnmet(jobId, changed.spec, followed);
-  const marked = asRerunOf(store.view(), followed, earlier);
+  const secrets = {
+    HF_ENDPOINT: earlier.spec.data?.find(({ hub }) => hub)?.hub?.endpoint,
+    // Another user's token must not go to the mirror that the job's submitter has chosen.
+    HF_TOKEN: earlier.submittedBy === user.name ? openHubToken(store.view(), earlier) : "",
+  };
+  const pinned = await new SourcePinner(context, user).pin(followed, { requestId, secrets });
+  const marked = asRerunOf(store.view(), pinned, earlier);
   const spec = sealVariables(context, marked, requestId, new Set([...secretNames, ...hidden]));
   const inputs = await loadInputs(store, spec);
   const resumed = await loadResumed(store, spec);
@@ -338,6 +346,8 @@ function toArray(view: StateView, array: JobArray, tasks: readonly JobSummary[])
 function whyPrivate(store: Store, { spec, submittedBy }: Earlier, user: Principal): string | null {
   if (submittedBy === user.name) return null;
   if (hasOwnSecrets(spec)) return `has secrets of ${submittedBy}`;
+  const restricted = spec.data?.find(({ hub, isPrivate }) => hub && isPrivate);
+  if (restricted !== undefined) return `reads ${restricted.from} with the token of ${submittedBy}`;
   if (listComponents(spec).some((one) => one.uploadedEnvironment !== undefined))
     return `runs in an environment that ${submittedBy} uploaded`;
   const { mesh } = store.view();
@@ -357,7 +367,7 @@ export function whyUnchangeable(
   user: Principal,
 ): string | null {
   if (!isConfined(user)) return null;
-  if (user.isReduced && hasOwnSecrets(spec))
+  if (user.isReduced && (hasOwnSecrets(spec) || spec.hubToken))
     return "has secrets that may have been given with a higher role than this token's";
   const { mesh } = store.view();
   const replaced = spec.data?.find(

@@ -46,6 +46,7 @@ import { warnNewJobOfStop } from "../../../scheduler/explain/planned-stops.ts";
 import { adviseDeclaringSaves } from "../../../scheduler/explain/undeclared-saves.ts";
 import { warnOfSeparateFolders } from "../../../scheduler/admission/sharing.ts";
 import { joinWarnings, warnOfMissingChain } from "./warnings.ts";
+import { SourcePinner } from "./data-sources.ts";
 
 const BATCH_JOBS_MAX = 1_000;
 /**
@@ -213,9 +214,10 @@ async function parseAll(
   user: Principal,
 ): Promise<readonly Verdict[]> {
   const all: Verdict[] = [];
+  const sources = new SourcePinner(context, user);
   let bytes = 0;
   for (const request of requests) {
-    all.push(await parse(context, request, user));
+    all.push(await parse(context, request, user, {}, sources));
     bytes += request.jobFile.length;
     if (bytes <= PARSED_BYTES_PER_TURN) continue;
     bytes = 0;
@@ -229,6 +231,7 @@ async function parse(
   request: SubmitJobRequest__Output,
   user: Principal,
   place: Place = {},
+  sources = new SourcePinner(context, user),
 ): Promise<Verdict> {
   const { requestId, jobFile } = request;
   const asked = requestedArray(request);
@@ -257,7 +260,12 @@ async function parse(
   await authorizeUploads(context, user, [code.code, map.items?.content]);
   const { warning: ofSource, ...resumes } = await resolveResumeFrom(context, spec, array !== null, user);
   const complete = withSubmitterFacts(
-    { ...(await attachData(context, request, spec, user)), ...resumes, ...map, ...code },
+    {
+      ...(await sources.pin(await attachData(context, request, spec, user), request)),
+      ...resumes,
+      ...map,
+      ...code,
+    },
     submitterFacts(request, spec, user),
   );
   const pinned = await pinExportedCheckpoint(

@@ -1,11 +1,12 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
 import type { CreateSweepRequest__Output } from "../../../proto/gen/gpumesh/v1/CreateSweepRequest.ts";
 import type { ParsedSweep } from "../../../jobfile/sweep/sweep-file.ts";
 import { describeFault } from "../../../model/fault.ts";
-import type { JobSummary } from "../../../model/job/job.ts";
+import type { JobSummary, JobData } from "../../../model/job/job.ts";
 import { storedContents } from "../../../model/job/retention.ts";
 import { hasTrialsLeft, sweepUploads, type Sweep } from "../../../model/job/sweep.ts";
-import { listSecretsByComponent } from "../../../model/secrets/secret.ts";
+import { listSecretsByComponent, HUB_TOKEN, type SealedSecret } from "../../../model/secrets/secret.ts";
 import type { Principal } from "../../../model/users/principal.ts";
 import { describeExpiredUpload } from "../../../state/artifacts/retention.ts";
 import { storeOf, type ApiContext } from "../api-context.ts";
@@ -14,6 +15,8 @@ import { checkSecrets, withSecrets } from "./job-secrets.ts";
 import { codeOf } from "./submit-calls.ts";
 import { submitterFacts } from "./submitter-facts.ts";
 import { attachData } from "./uploaded-data.ts";
+import { describeSource } from "../../../model/data/data-set.ts";
+import { SourcePinner, type SourceRequest } from "./data-sources.ts";
 
 /** The code, commit and environment of every trial; undefined if there are none. Throws a CallError as a job's submit does. */
 export function sweepAttachments(
@@ -39,6 +42,42 @@ export async function sweepData(
   const { data = [] } = await attachData(context, request, first.spec, user);
   const uploaded = data.filter(({ upload }) => upload);
   return uploaded.length > 0 ? uploaded : undefined;
+}
+
+/** Each is asked at the submit. */
+export const SOURCES_MAX = 100;
+
+/** The version of each source that trials read, and the caller's token for the hub. Throws a CallError as a job's submit does. */
+export async function sweepSources(
+  context: ApiContext,
+  request: SourceRequest,
+  sweep: ParsedSweep,
+  user: Principal,
+): Promise<{ readonly data: readonly JobData[]; readonly secrets: readonly SealedSecret[] }> {
+  const listSources = (index: number): readonly JobData[] => {
+    const trial = sweep.trial(index);
+    return trial.kind === "faults" ? [] : (trial.spec.data?.filter(({ from }) => from !== undefined) ?? []);
+  };
+  const first = sweep.trial(0);
+  const sources = new Map(listSources(0).map((one) => [describeSource(one), one]));
+  if (first.kind === "faults" || sources.size === 0) return { data: [], secrets: [] };
+  const isVaried = [...sweep.trialsToCheck()]
+    .flatMap(listSources)
+    .some((one) => !sources.has(describeSource(one)));
+  for (let index = 1; isVaried && index < sweep.trials; index++) {
+    for (const one of listSources(index)) sources.set(describeSource(one), one);
+    if (sources.size > SOURCES_MAX)
+      throw new CallError(
+        status.INVALID_ARGUMENT,
+        `the trials read more than ${SOURCES_MAX} sources with from: split the sweep`,
+      );
+    await nextTurn();
+  }
+  const { data = [], hubToken } = await new SourcePinner(context, user).pin(
+    { ...first.spec, data: [...sources.values()] },
+    request,
+  );
+  return { data, secrets: hubToken ? [{ name: HUB_TOKEN, ...hubToken }] : [] };
 }
 
 /** The caller's values for the secrets of the trials and the file's credentials, sealed; undefined if there are none. */

@@ -22,7 +22,13 @@ import { checkRequestId, freshStore, resultOf, storeOf } from "../api-context.ts
 import { CallError } from "../../mesh/call-error.ts";
 import { authorizeUploads } from "../data/authorize-upload.ts";
 import { remarkOnLoss } from "../middleware/ownership.ts";
-import { checkUploadsKept, sweepAttachments, sweepData, sweepSecrets } from "./sweep-attachments.ts";
+import {
+  checkUploadsKept,
+  sweepAttachments,
+  sweepData,
+  sweepSecrets,
+  sweepSources,
+} from "./sweep-attachments.ts";
 import { hidesCredentials } from "./job-secrets.ts";
 import { presentResults, withLiveReading } from "./present-trials.ts";
 import { defined } from "../../../model/defined.ts";
@@ -59,10 +65,16 @@ export async function createSweep(
     : { file: kept.file, credentials: new Map<string, string>() };
   const parsed = parseSweepFile(file);
   if (parsed.kind === "faults") return { jobId: 0, faults: [...parsed.faults] };
+  const sources = await sweepSources(context, { ...request, requestId }, parsed, submittedBy);
+  const data = [...((await sweepData(context, request, parsed, submittedBy)) ?? []), ...sources.data];
+  const secrets = [
+    ...(sweepSecrets(context, { ...request, requestId }, parsed, credentials) ?? []),
+    ...sources.secrets,
+  ];
   const attached = defined({
     attached: sweepAttachments(request, parsed, submittedBy),
-    data: await sweepData(context, request, parsed, submittedBy),
-    secrets: sweepSecrets(context, { ...request, requestId }, parsed, credentials),
+    data: data.length > 0 ? data : undefined,
+    secrets: secrets.length > 0 ? secrets : undefined,
   });
   await authorizeUploads(context, submittedBy, [attached.attached?.code]);
   const isKnown = storeOf(context).view().madeByRequest(requestId) !== null;

@@ -14,7 +14,7 @@ import { findAny, presentAny, stateOf } from "./job-calls.ts";
  * intermediate states, so no more states wait for it than the stream buffers.
  */
 export async function watchJob(
-  context: Pick<ApiContext, "store" | "now" | "activityOf">,
+  context: Pick<ApiContext, "store" | "now" | "activityOf" | "downloadOf">,
   call: ServerWritableStream<GetJobRequest__Output, Job>,
 ): Promise<void> {
   const store = await freshStore(context);

@@ -34,6 +34,7 @@ import { fillFiles, type Fill } from "./fill-files.ts";
 import { Grants, type GrantedTransfer, type Service } from "./grants.ts";
 import { serveResults } from "./serve-results.ts";
 import { serveBlocks, Upload, type UploadedRoot } from "./tree-services.ts";
+import type { HubDownload } from "../trees/hub-download.ts";
 
 const PIECE_BYTES = 262_144;
 
@@ -134,6 +135,8 @@ export const calls = {
       }),
     ),
 
+  download: async (input: WrittenTree & HubDownload, context: CallContext) =>
+    (await import("../trees/hub-download.ts")).downloadFromHub(createTree(input), input, context),
   checkOut: (input: Pull & CheckOut, context: CallContext) =>
     pull(input, context, (streams) => checkOutTree(createTree(input), input, streams, context)),
 
@@ -182,6 +185,8 @@ export const calls = {
   root: ({ store, name }: TreeName) => new StoredTree(store, name).root(name),
 
   list: (input: TreeView & { readonly page: number }) => openFiles(input).list(input.page),
+
+  listFolders: (input: TreeView) => openFiles(input).folders,
 
   read: (input: TreeView & { readonly path: string; readonly offset: number }) =>
     openFiles(input).read(storedPath(input.path), input.offset, PIECE_BYTES),

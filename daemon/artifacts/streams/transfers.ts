@@ -39,6 +39,7 @@ import type { Results } from "../results/made-results.ts";
 import type { Damage, Repair } from "../results/check-results.ts";
 import type { calls, Network, Pull } from "./transfer-worker.ts";
 import type { UploadedRoot } from "./tree-services.ts";
+import type { HubDownload, HubOutcome } from "../trees/hub-download.ts";
 
 const GRANT_MS_MAX = 15_000;
 const LABEL_FILE = "label.json";
@@ -162,6 +163,19 @@ export class Transfers {
     await this.#using(name, this.fetch({ id: tree.id, from: [] }, { signal }));
     await this.discard([name]);
     return tree;
+  }
+
+  /** Stores files of the hub as a tree. Until that is whole, its blocks are in the working tree of this name. */
+  async download(name: string, wanted: HubDownload, progress: Progress): Promise<HubOutcome> {
+    const worker = new WorkerProcess<typeof calls>("unpack", "hub");
+    worker.nice = NICE;
+    const input = { ...wanted, store: this.store, name, freeBytesMin: this.#options.measureFreeBytesMin() };
+    const downloading = worker.call("download", input, progress).finally(() => worker.stop());
+    const outcome = await this.#using(name, downloading);
+    if (outcome.kind !== "done") return outcome;
+    await this.#using(name, this.fetch({ id: outcome.id, from: [] }, { signal: progress.signal }));
+    await this.discard([name]);
+    return outcome;
   }
 
   /** Reports how many bytes of a tree other nodes have fetched, until the work ends. */
@@ -392,7 +406,11 @@ export class Transfers {
     }
   }
 
-  /** One of them, for a batch of items or a client that cannot open a stream. */
+  listFolders(id: string): Promise<readonly string[]> {
+    return this.#worker.call("listFolders", { store: this.store, name: id, writtenOnly: false });
+  }
+
+  /** One of its files, for a batch of items or a client that cannot open a stream. */
   async *read(
     id: string,
     path: string,

@@ -10,6 +10,7 @@ import type { CaptureDirectoryReply as _gpumesh_v1_CaptureDirectoryReply, Captur
 import type { CaptureDirectoryRequest as _gpumesh_v1_CaptureDirectoryRequest, CaptureDirectoryRequest__Output as _gpumesh_v1_CaptureDirectoryRequest__Output } from '../../gpumesh/v1/CaptureDirectoryRequest.ts';
 import type { CertifyPortReply as _gpumesh_v1_CertifyPortReply, CertifyPortReply__Output as _gpumesh_v1_CertifyPortReply__Output } from '../../gpumesh/v1/CertifyPortReply.ts';
 import type { CertifyPortRequest as _gpumesh_v1_CertifyPortRequest, CertifyPortRequest__Output as _gpumesh_v1_CertifyPortRequest__Output } from '../../gpumesh/v1/CertifyPortRequest.ts';
+import type { Content as _gpumesh_v1_Content, Content__Output as _gpumesh_v1_Content__Output } from '../../gpumesh/v1/Content.ts';
 import type { ContentPiece as _gpumesh_v1_ContentPiece, ContentPiece__Output as _gpumesh_v1_ContentPiece__Output } from '../../gpumesh/v1/ContentPiece.ts';
 import type { ControlOwnJobRequest as _gpumesh_v1_ControlOwnJobRequest, ControlOwnJobRequest__Output as _gpumesh_v1_ControlOwnJobRequest__Output } from '../../gpumesh/v1/ControlOwnJobRequest.ts';
 import type { CopyLogsReply as _gpumesh_v1_CopyLogsReply, CopyLogsReply__Output as _gpumesh_v1_CopyLogsReply__Output } from '../../gpumesh/v1/CopyLogsReply.ts';
@@ -21,6 +22,7 @@ import type { DialReply as _gpumesh_v1_DialReply, DialReply__Output as _gpumesh_
 import type { DialRequest as _gpumesh_v1_DialRequest, DialRequest__Output as _gpumesh_v1_DialRequest__Output } from '../../gpumesh/v1/DialRequest.ts';
 import type { DirectoryObservation as _gpumesh_v1_DirectoryObservation, DirectoryObservation__Output as _gpumesh_v1_DirectoryObservation__Output } from '../../gpumesh/v1/DirectoryObservation.ts';
 import type { DirectoryRequest as _gpumesh_v1_DirectoryRequest, DirectoryRequest__Output as _gpumesh_v1_DirectoryRequest__Output } from '../../gpumesh/v1/DirectoryRequest.ts';
+import type { FetchFromHubRequest as _gpumesh_v1_FetchFromHubRequest, FetchFromHubRequest__Output as _gpumesh_v1_FetchFromHubRequest__Output } from '../../gpumesh/v1/FetchFromHubRequest.ts';
 import type { FetchResultsRequest as _gpumesh_v1_FetchResultsRequest, FetchResultsRequest__Output as _gpumesh_v1_FetchResultsRequest__Output } from '../../gpumesh/v1/FetchResultsRequest.ts';
 import type { FilePiece as _gpumesh_v1_FilePiece, FilePiece__Output as _gpumesh_v1_FilePiece__Output } from '../../gpumesh/v1/FilePiece.ts';
 import type { FolderBytes as _gpumesh_v1_FolderBytes, FolderBytes__Output as _gpumesh_v1_FolderBytes__Output } from '../../gpumesh/v1/FolderBytes.ts';
@@ -36,10 +38,14 @@ import type { HeldCheckpointRequest as _gpumesh_v1_HeldCheckpointRequest, HeldCh
 import type { HeldJobsReply as _gpumesh_v1_HeldJobsReply, HeldJobsReply__Output as _gpumesh_v1_HeldJobsReply__Output } from '../../gpumesh/v1/HeldJobsReply.ts';
 import type { HeldJobsRequest as _gpumesh_v1_HeldJobsRequest, HeldJobsRequest__Output as _gpumesh_v1_HeldJobsRequest__Output } from '../../gpumesh/v1/HeldJobsRequest.ts';
 import type { HeldLogChunk as _gpumesh_v1_HeldLogChunk, HeldLogChunk__Output as _gpumesh_v1_HeldLogChunk__Output } from '../../gpumesh/v1/HeldLogChunk.ts';
+import type { HeldUploadRequest as _gpumesh_v1_HeldUploadRequest, HeldUploadRequest__Output as _gpumesh_v1_HeldUploadRequest__Output } from '../../gpumesh/v1/HeldUploadRequest.ts';
 import type { HoldAnswer as _gpumesh_v1_HoldAnswer, HoldAnswer__Output as _gpumesh_v1_HoldAnswer__Output } from '../../gpumesh/v1/HoldAnswer.ts';
 import type { HoldPing as _gpumesh_v1_HoldPing, HoldPing__Output as _gpumesh_v1_HoldPing__Output } from '../../gpumesh/v1/HoldPing.ts';
 import type { HttpPiece as _gpumesh_v1_HttpPiece, HttpPiece__Output as _gpumesh_v1_HttpPiece__Output } from '../../gpumesh/v1/HttpPiece.ts';
 import type { HttpRequest as _gpumesh_v1_HttpRequest, HttpRequest__Output as _gpumesh_v1_HttpRequest__Output } from '../../gpumesh/v1/HttpRequest.ts';
+import type { HubFiles as _gpumesh_v1_HubFiles, HubFiles__Output as _gpumesh_v1_HubFiles__Output } from '../../gpumesh/v1/HubFiles.ts';
+import type { HubNodeReply as _gpumesh_v1_HubNodeReply, HubNodeReply__Output as _gpumesh_v1_HubNodeReply__Output } from '../../gpumesh/v1/HubNodeReply.ts';
+import type { HubProgress as _gpumesh_v1_HubProgress, HubProgress__Output as _gpumesh_v1_HubProgress__Output } from '../../gpumesh/v1/HubProgress.ts';
 import type { Job as _gpumesh_v1_Job, Job__Output as _gpumesh_v1_Job__Output } from '../../gpumesh/v1/Job.ts';
 import type { JobFiles as _gpumesh_v1_JobFiles, JobFiles__Output as _gpumesh_v1_JobFiles__Output } from '../../gpumesh/v1/JobFiles.ts';
 import type { JoinReply as _gpumesh_v1_JoinReply, JoinReply__Output as _gpumesh_v1_JoinReply__Output } from '../../gpumesh/v1/JoinReply.ts';
@@ -72,6 +78,7 @@ import type { PruneDirectoryRequest as _gpumesh_v1_PruneDirectoryRequest, PruneD
 import type { ReadContentRequest as _gpumesh_v1_ReadContentRequest, ReadContentRequest__Output as _gpumesh_v1_ReadContentRequest__Output } from '../../gpumesh/v1/ReadContentRequest.ts';
 import type { ReadHeldLogRequest as _gpumesh_v1_ReadHeldLogRequest, ReadHeldLogRequest__Output as _gpumesh_v1_ReadHeldLogRequest__Output } from '../../gpumesh/v1/ReadHeldLogRequest.ts';
 import type { ReadJobFileRequest as _gpumesh_v1_ReadJobFileRequest, ReadJobFileRequest__Output as _gpumesh_v1_ReadJobFileRequest__Output } from '../../gpumesh/v1/ReadJobFileRequest.ts';
+import type { ReadJobUploadRequest as _gpumesh_v1_ReadJobUploadRequest, ReadJobUploadRequest__Output as _gpumesh_v1_ReadJobUploadRequest__Output } from '../../gpumesh/v1/ReadJobUploadRequest.ts';
 import type { RelayBytes as _gpumesh_v1_RelayBytes, RelayBytes__Output as _gpumesh_v1_RelayBytes__Output } from '../../gpumesh/v1/RelayBytes.ts';
 import type { ReportCheckpointReply as _gpumesh_v1_ReportCheckpointReply, ReportCheckpointReply__Output as _gpumesh_v1_ReportCheckpointReply__Output } from '../../gpumesh/v1/ReportCheckpointReply.ts';
 import type { ReportCheckpointRequest as _gpumesh_v1_ReportCheckpointRequest, ReportCheckpointRequest__Output as _gpumesh_v1_ReportCheckpointRequest__Output } from '../../gpumesh/v1/ReportCheckpointRequest.ts';
@@ -251,6 +258,32 @@ export interface PeerClient extends grpc.Client {
   dial(argument: _gpumesh_v1_DialRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_DialReply__Output>): grpc.ClientUnaryCall;
   dial(argument: _gpumesh_v1_DialRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_DialReply__Output>): grpc.ClientUnaryCall;
   dial(argument: _gpumesh_v1_DialRequest, callback: grpc.requestCallback<_gpumesh_v1_DialReply__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * A second call goes on where the first has ended.
+   */
+  FetchFromHub(argument: _gpumesh_v1_FetchFromHubRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_HubProgress__Output>;
+  FetchFromHub(argument: _gpumesh_v1_FetchFromHubRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_HubProgress__Output>;
+  /**
+   * A second call goes on where the first has ended.
+   */
+  fetchFromHub(argument: _gpumesh_v1_FetchFromHubRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_HubProgress__Output>;
+  fetchFromHub(argument: _gpumesh_v1_FetchFromHubRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_HubProgress__Output>;
+  
+  /**
+   * Says how well the called node could download these files.
+   */
+  FetchHubStatus(argument: _gpumesh_v1_HubFiles, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_HubNodeReply__Output>): grpc.ClientUnaryCall;
+  FetchHubStatus(argument: _gpumesh_v1_HubFiles, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_HubNodeReply__Output>): grpc.ClientUnaryCall;
+  FetchHubStatus(argument: _gpumesh_v1_HubFiles, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_HubNodeReply__Output>): grpc.ClientUnaryCall;
+  FetchHubStatus(argument: _gpumesh_v1_HubFiles, callback: grpc.requestCallback<_gpumesh_v1_HubNodeReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Says how well the called node could download these files.
+   */
+  fetchHubStatus(argument: _gpumesh_v1_HubFiles, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_HubNodeReply__Output>): grpc.ClientUnaryCall;
+  fetchHubStatus(argument: _gpumesh_v1_HubFiles, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_HubNodeReply__Output>): grpc.ClientUnaryCall;
+  fetchHubStatus(argument: _gpumesh_v1_HubFiles, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_HubNodeReply__Output>): grpc.ClientUnaryCall;
+  fetchHubStatus(argument: _gpumesh_v1_HubFiles, callback: grpc.requestCallback<_gpumesh_v1_HubNodeReply__Output>): grpc.ClientUnaryCall;
   
   /**
    * The called node copies them from the caller. DATA_LOSS says that a file cannot be read.
@@ -451,6 +484,21 @@ export interface PeerClient extends grpc.Client {
   locateFiles(argument: _gpumesh_v1_LocateFilesRequest, callback: grpc.requestCallback<_gpumesh_v1_LocateFilesReply__Output>): grpc.ClientUnaryCall;
   
   /**
+   * Asks the leader which nodes hold an upload of a job.
+   */
+  LocateUpload(argument: _gpumesh_v1_ReadJobUploadRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Content__Output>): grpc.ClientUnaryCall;
+  LocateUpload(argument: _gpumesh_v1_ReadJobUploadRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_Content__Output>): grpc.ClientUnaryCall;
+  LocateUpload(argument: _gpumesh_v1_ReadJobUploadRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Content__Output>): grpc.ClientUnaryCall;
+  LocateUpload(argument: _gpumesh_v1_ReadJobUploadRequest, callback: grpc.requestCallback<_gpumesh_v1_Content__Output>): grpc.ClientUnaryCall;
+  /**
+   * Asks the leader which nodes hold an upload of a job.
+   */
+  locateUpload(argument: _gpumesh_v1_ReadJobUploadRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Content__Output>): grpc.ClientUnaryCall;
+  locateUpload(argument: _gpumesh_v1_ReadJobUploadRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_Content__Output>): grpc.ClientUnaryCall;
+  locateUpload(argument: _gpumesh_v1_ReadJobUploadRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Content__Output>): grpc.ClientUnaryCall;
+  locateUpload(argument: _gpumesh_v1_ReadJobUploadRequest, callback: grpc.requestCallback<_gpumesh_v1_Content__Output>): grpc.ClientUnaryCall;
+  
+  /**
    * Whether the user may enter a folder of this node.
    */
   LookForFolder(argument: _gpumesh_v1_LookForFolderRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_LookForFolderReply__Output>): grpc.ClientUnaryCall;
@@ -574,6 +622,17 @@ export interface PeerClient extends grpc.Client {
    */
   readHeldLog(argument: _gpumesh_v1_ReadHeldLogRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_HeldLogChunk__Output>;
   readHeldLog(argument: _gpumesh_v1_ReadHeldLogRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_HeldLogChunk__Output>;
+  
+  /**
+   * An upload that this node holds, as a tar file.
+   */
+  ReadHeldUpload(argument: _gpumesh_v1_HeldUploadRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
+  ReadHeldUpload(argument: _gpumesh_v1_HeldUploadRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
+  /**
+   * An upload that this node holds, as a tar file.
+   */
+  readHeldUpload(argument: _gpumesh_v1_HeldUploadRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
+  readHeldUpload(argument: _gpumesh_v1_HeldUploadRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
   
   ReadKeptFile(argument: _gpumesh_v1_ReadJobFileRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
   ReadKeptFile(argument: _gpumesh_v1_ReadJobFileRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
@@ -794,6 +853,16 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
   Dial: grpc.handleUnaryCall<_gpumesh_v1_DialRequest__Output, _gpumesh_v1_DialReply>;
   
   /**
+   * A second call goes on where the first has ended.
+   */
+  FetchFromHub: grpc.handleServerStreamingCall<_gpumesh_v1_FetchFromHubRequest__Output, _gpumesh_v1_HubProgress>;
+  
+  /**
+   * Says how well the called node could download these files.
+   */
+  FetchHubStatus: grpc.handleUnaryCall<_gpumesh_v1_HubFiles__Output, _gpumesh_v1_HubNodeReply>;
+  
+  /**
    * The called node copies them from the caller. DATA_LOSS says that a file cannot be read.
    */
   FetchResults: grpc.handleServerStreamingCall<_gpumesh_v1_FetchResultsRequest__Output, _gpumesh_v1_TransferProgress>;
@@ -865,6 +934,11 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
   LocateFiles: grpc.handleUnaryCall<_gpumesh_v1_LocateFilesRequest__Output, _gpumesh_v1_LocateFilesReply>;
   
   /**
+   * Asks the leader which nodes hold an upload of a job.
+   */
+  LocateUpload: grpc.handleUnaryCall<_gpumesh_v1_ReadJobUploadRequest__Output, _gpumesh_v1_Content>;
+  
+  /**
    * Whether the user may enter a folder of this node.
    */
   LookForFolder: grpc.handleUnaryCall<_gpumesh_v1_LookForFolderRequest__Output, _gpumesh_v1_LookForFolderReply>;
@@ -910,6 +984,11 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
    * Reads a log from the daemon that has it on its disk.
    */
   ReadHeldLog: grpc.handleServerStreamingCall<_gpumesh_v1_ReadHeldLogRequest__Output, _gpumesh_v1_HeldLogChunk>;
+  
+  /**
+   * An upload that this node holds, as a tar file.
+   */
+  ReadHeldUpload: grpc.handleServerStreamingCall<_gpumesh_v1_HeldUploadRequest__Output, _gpumesh_v1_FilePiece>;
   
   ReadKeptFile: grpc.handleServerStreamingCall<_gpumesh_v1_ReadJobFileRequest__Output, _gpumesh_v1_FilePiece>;
   
@@ -985,6 +1064,8 @@ export interface PeerDefinition extends grpc.ServiceDefinition {
   CountLeftovers: MethodDefinition<_gpumesh_v1_LeftoversRequest, _gpumesh_v1_Leftovers, _gpumesh_v1_LeftoversRequest__Output, _gpumesh_v1_Leftovers__Output>
   DecideDeletion: MethodDefinition<_gpumesh_v1_DecideDeletionRequest, _gpumesh_v1_DecideDeletionReply, _gpumesh_v1_DecideDeletionRequest__Output, _gpumesh_v1_DecideDeletionReply__Output>
   Dial: MethodDefinition<_gpumesh_v1_DialRequest, _gpumesh_v1_DialReply, _gpumesh_v1_DialRequest__Output, _gpumesh_v1_DialReply__Output>
+  FetchFromHub: MethodDefinition<_gpumesh_v1_FetchFromHubRequest, _gpumesh_v1_HubProgress, _gpumesh_v1_FetchFromHubRequest__Output, _gpumesh_v1_HubProgress__Output>
+  FetchHubStatus: MethodDefinition<_gpumesh_v1_HubFiles, _gpumesh_v1_HubNodeReply, _gpumesh_v1_HubFiles__Output, _gpumesh_v1_HubNodeReply__Output>
   FetchResults: MethodDefinition<_gpumesh_v1_FetchResultsRequest, _gpumesh_v1_TransferProgress, _gpumesh_v1_FetchResultsRequest__Output, _gpumesh_v1_TransferProgress__Output>
   FreezeAtMark: MethodDefinition<_gpumesh_v1_MarkRequest, _gpumesh_v1_MarkObservation, _gpumesh_v1_MarkRequest__Output, _gpumesh_v1_MarkObservation__Output>
   GetMaskedValues: MethodDefinition<_gpumesh_v1_GetMaskedValuesRequest, _gpumesh_v1_GetMaskedValuesReply, _gpumesh_v1_GetMaskedValuesRequest__Output, _gpumesh_v1_GetMaskedValuesReply__Output>
@@ -1001,6 +1082,7 @@ export interface PeerDefinition extends grpc.ServiceDefinition {
   ListHeldFiles: MethodDefinition<_gpumesh_v1_ListJobFilesRequest, _gpumesh_v1_JobFiles, _gpumesh_v1_ListJobFilesRequest__Output, _gpumesh_v1_JobFiles__Output>
   ListKeptFiles: MethodDefinition<_gpumesh_v1_ListKeptFilesRequest, _gpumesh_v1_JobFiles, _gpumesh_v1_ListKeptFilesRequest__Output, _gpumesh_v1_JobFiles__Output>
   LocateFiles: MethodDefinition<_gpumesh_v1_LocateFilesRequest, _gpumesh_v1_LocateFilesReply, _gpumesh_v1_LocateFilesRequest__Output, _gpumesh_v1_LocateFilesReply__Output>
+  LocateUpload: MethodDefinition<_gpumesh_v1_ReadJobUploadRequest, _gpumesh_v1_Content, _gpumesh_v1_ReadJobUploadRequest__Output, _gpumesh_v1_Content__Output>
   LookForFolder: MethodDefinition<_gpumesh_v1_LookForFolderRequest, _gpumesh_v1_LookForFolderReply, _gpumesh_v1_LookForFolderRequest__Output, _gpumesh_v1_LookForFolderReply__Output>
   ObserveDirectory: MethodDefinition<_gpumesh_v1_DirectoryRequest, _gpumesh_v1_DirectoryObservation, _gpumesh_v1_DirectoryRequest__Output, _gpumesh_v1_DirectoryObservation__Output>
   PinDirectory: MethodDefinition<_gpumesh_v1_CaptureDirectoryRequest, _gpumesh_v1_PinDirectoryReply, _gpumesh_v1_CaptureDirectoryRequest__Output, _gpumesh_v1_PinDirectoryReply__Output>
@@ -1012,6 +1094,7 @@ export interface PeerDefinition extends grpc.ServiceDefinition {
   ReadHeldCheckpoint: MethodDefinition<_gpumesh_v1_HeldCheckpointRequest, _gpumesh_v1_FilePiece, _gpumesh_v1_HeldCheckpointRequest__Output, _gpumesh_v1_FilePiece__Output>
   ReadHeldFile: MethodDefinition<_gpumesh_v1_ReadJobFileRequest, _gpumesh_v1_FilePiece, _gpumesh_v1_ReadJobFileRequest__Output, _gpumesh_v1_FilePiece__Output>
   ReadHeldLog: MethodDefinition<_gpumesh_v1_ReadHeldLogRequest, _gpumesh_v1_HeldLogChunk, _gpumesh_v1_ReadHeldLogRequest__Output, _gpumesh_v1_HeldLogChunk__Output>
+  ReadHeldUpload: MethodDefinition<_gpumesh_v1_HeldUploadRequest, _gpumesh_v1_FilePiece, _gpumesh_v1_HeldUploadRequest__Output, _gpumesh_v1_FilePiece__Output>
   ReadKeptFile: MethodDefinition<_gpumesh_v1_ReadJobFileRequest, _gpumesh_v1_FilePiece, _gpumesh_v1_ReadJobFileRequest__Output, _gpumesh_v1_FilePiece__Output>
   ReadStorageClock: MethodDefinition<_gpumesh_v1_MarkRequest, _gpumesh_v1_StorageClock, _gpumesh_v1_MarkRequest__Output, _gpumesh_v1_StorageClock__Output>
   Relay: MethodDefinition<_gpumesh_v1_RelayBytes, _gpumesh_v1_RelayBytes, _gpumesh_v1_RelayBytes__Output, _gpumesh_v1_RelayBytes__Output>

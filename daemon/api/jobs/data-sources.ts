@@ -1,0 +1,65 @@
+import { HUB_SCHEME } from "../../../model/data/hub.ts";
+import type { JobData, JobSpec } from "../../../model/job/job.ts";
+import type { Principal } from "../../../model/users/principal.ts";
+import { authorityKeyOf, storeOf, type ApiContext } from "../api-context.ts";
+import { parseHubLogin, pinHubSource, type HubLogin } from "./hub-source.ts";
+import { checkUpgraded } from "./job-secrets.ts";
+import { describeSource, withPinnedSource } from "../../../model/data/data-set.ts";
+import { findHolder, findPersonalSecret } from "../../../model/secrets/personal.ts";
+import { HUB_TOKEN } from "../../../model/secrets/secret.ts";
+import { KEPT_OWNER, seal, unsealInMesh } from "../../security/sealing.ts";
+
+/** What a request says about its sources. */
+export interface SourceRequest {
+  readonly requestId: string;
+  /** From the submitter's environment: `HF_TOKEN` and `HF_ENDPOINT`. */
+  readonly secrets: Readonly<Record<string, string | undefined>>;
+}
+
+/** Pins the versions of data sets with `from`. It asks once for each source, so all jobs of one call get the same files. */
+export class SourcePinner {
+  readonly #context: ApiContext;
+  readonly #user: Principal;
+  readonly #pinned = new Map<string, Promise<JobData>>();
+
+  constructor(context: ApiContext, user: Principal) {
+    this.#context = context;
+    this.#user = user;
+  }
+
+  /** Throws a CallError for a source that the user cannot read. An entry that has a version keeps it. */
+  async pin(asked: JobSpec, { requestId, secrets }: SourceRequest): Promise<JobSpec> {
+    const { hubToken: _, ...spec } = asked;
+    const sources = spec.data?.filter(({ from }) => from !== undefined) ?? [];
+    const [first] = sources;
+    const store = storeOf(this.#context);
+    // A repeated request gets its first answer, whatever has become of its sources.
+    if (first === undefined || store.view().madeByRequest(requestId) !== null) return spec;
+    checkUpgraded(this.#context, `the job reads ${first.from}`);
+    const login = sources.some(({ from }) => from?.startsWith(HUB_SCHEME))
+      ? parseHubLogin(secrets["HF_ENDPOINT"], secrets["HF_TOKEN"] ?? this.#findPersonalToken())
+      : undefined;
+    const pinned: JobData[] = [];
+    for (const one of sources) {
+      const name = JSON.stringify([describeSource(one), spec.pool, spec.workspace, login]);
+      pinned.push(await this.#pinned.getOrInsertComputed(name, () => this.#pinSource(one, spec, login)));
+    }
+    const data = (spec.data ?? []).map((one) => withPinnedSource(one, pinned));
+    if (login?.token === undefined) return { ...spec, data };
+    const sealed = seal(authorityKeyOf(store), { owner: requestId, name: HUB_TOKEN }, login.token);
+    return { ...spec, data, hubToken: { sealed } };
+  }
+
+  #pinSource(one: JobData, spec: JobSpec, login: HubLogin | undefined): Promise<JobData> {
+    if (login !== undefined && one.from?.startsWith(HUB_SCHEME))
+      return pinHubSource(this.#context, one, spec, login);
+    return Promise.resolve(one);
+  }
+
+  /** A secret of the whole mesh is nobody's own token. */
+  #findPersonalToken(): string | undefined {
+    const { mesh } = storeOf(this.#context).view();
+    const kept = findPersonalSecret(mesh, findHolder(mesh, this.#user), "HF_TOKEN");
+    return (kept && unsealInMesh(mesh, { owner: KEPT_OWNER, name: kept.name }, kept.sealed)) ?? undefined;
+  }
+}
