@@ -49,6 +49,7 @@ const names: readonly (readonly [RegExp, () => string | Promise<string>])[] = [
   ],
   [/(?<=update )13(?= --env)/, async () => typed(`gpumesh run -d --after ${await running()} -- true`)],
   [/^(?=.*--env HF_TOKEN)/, () => "HF_TOKEN=made-up "],
+  [/^(?=.*hf:\/\/)/, () => `HF_ENDPOINT=${nowhere} `],
   [/(?<=get )12(?= metrics\.json)/, sweep],
   [
     /(?<=job cancel )'\*exp\*'/,
@@ -127,6 +128,8 @@ const refusals: readonly (readonly [RegExp, RegExp])[] = [
   [/job test-resume/, /has no checkpoint directory/],
   [/--resume-from s3/, /cannot resume from s3/],
   [/job export 12$/, /has no export to try again/],
+  // test/cluster/storage/hub.ci.test.ts has a hub.
+  [/hf:\/\//, /cannot reach 127\.0\.0\.1:1/],
   [/--data mnist:/, /no data set mnist/],
   [/resubmit-failed/, /no trial of sweep \d+ has failed/],
   [/confirm-dead/, /Make sure that the machine is off/],
