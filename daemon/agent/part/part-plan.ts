@@ -39,6 +39,7 @@ import { mountFor, type FolderMount } from "../../executor/containers/folder-mou
 import { readIfThere } from "../../../runtime/read-if-there.ts";
 import { canMount } from "../../executor/processes/own-mounts.ts";
 import { findUser, hasDaemonRights, runAs, userOfJob } from "../../executor/run-as.ts";
+import { deriveEndpointUrl } from "../hub/endpoint-url.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import { attemptKey, entryKey } from "../ledger.ts";
 import type { CommandLog } from "../../artifacts/logs/output-file.ts";
@@ -136,6 +137,7 @@ export function planPart(
     attemptDir: dir,
     shortAttemptDir,
     previousDir,
+    hubEndpoint: deriveEndpointUrl(entry),
     ...(!(spec.volumes ?? []).every(isOfPool) && { mountRoot }),
     ...(written.some(isOfPool) && { poolMountRoot: join(mountRoot, POOL_FOLDER) }),
   };

@@ -298,6 +298,7 @@ export class PartRunner implements GpuHolder {
         "error",
       );
     }
+    this.#preparation.serveAgain(this.#entry);
     for (const name of commandNames) if (!this.#preparation.adopt(name)) this.#commands.watch(name);
     const place = this.checkpointLocation;
     if (place !== null) this.#context.storage.checkpoints.adopt(place);
@@ -305,6 +306,7 @@ export class PartRunner implements GpuHolder {
 
   /** Stops watching the commands, which go on: this daemon ends. */
   leave(): void {
+    this.#preparation.leave();
     this.#commands.leave();
   }
 

@@ -18,6 +18,7 @@ import { dataOf } from "./hooks/data.ts";
 import { bringEnvironment } from "./hooks/environment.ts";
 import { filesOf } from "./hooks/files.ts";
 import { keepHomeFiles, markHome } from "./hooks/home-files.ts";
+import { HubHook } from "./hooks/hub.ts";
 import { inputsOf } from "./hooks/inputs.ts";
 import { JobCommands } from "./hooks/job-commands.ts";
 import { noteMarkedFile } from "./hooks/marked-file.ts";
@@ -53,6 +54,7 @@ export class Preparation {
   /** Null for a part that this node refuses at once. */
   readonly #commands: JobCommands | null = null;
   readonly #volumes: VolumesHook;
+  readonly #hub: HubHook;
   readonly #fetchTime = new FetchTime();
   readonly #steps: Step = inTurn();
   /** The same, flat. They are undone in the opposite order. */
@@ -71,6 +73,7 @@ export class Preparation {
     this.#secrets = secrets;
     const { launch } = plan;
     this.#volumes = new VolumesHook(context, plan, secrets);
+    this.#hub = new HubHook(context, plan, secrets);
     if (launch.kind === "refused") return;
     const commands = new JobCommands(context, plan, launch, secrets);
     this.#commands = commands;
@@ -126,6 +129,7 @@ export class Preparation {
       together(linkFolders(context, plan), copyData(context, plan)),
       copyProjectData(context, plan),
       serveProjectData(context, plan),
+      this.#hub,
       commands.setup,
       protectSetupCache(context, plan),
       linkCode(plan, "after setup"),
@@ -166,6 +170,16 @@ export class Preparation {
   /** True if the command of this name, which an earlier daemon has begun, belongs to the preparation. */
   adopt(command: string): boolean {
     return this.#commands?.adopt(command) === true;
+  }
+
+  /** Answers the commands that an earlier daemon has left running. */
+  serveAgain(entry: AssignedEntry): void {
+    this.#hub.adopt(entry);
+  }
+
+  /** Stops answering them: this daemon ends. */
+  leave(): void {
+    void this.#hub.release();
   }
 
   /** Returns what the part reports. Safe to repeat; if it throws, call it again with the next lease. */

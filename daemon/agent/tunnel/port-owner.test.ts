@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { spawn } from "node:child_process";
-import { createServer, type AddressInfo } from "node:net";
+import { createServer, type AddressInfo, type Socket } from "node:net";
 import { expect, it, onTestFinished } from "vitest";
-import { findPortOwner } from "./port-owner.ts";
+import { findPortOwner, isCallerOfJob } from "./port-owner.ts";
 
 it("a port is the job's only while no other process listens on it, on any address", async () => {
   // The system picks a port that is free on all addresses.
@@ -23,4 +23,20 @@ it("a port is the job's only while no other process listens on it, on any addres
   await once(second.stdout, "data");
   const pid = Number(second.pid);
   expect([await owner(pid), await owner(pid, process.pid)]).toEqual(["others", "job"]);
+});
+
+it("a caller is the job's if it has the job's account, or is one of its processes", async () => {
+  const server = createServer().listen(0, "127.0.0.1");
+  onTestFinished(() => void server.close());
+  await once(server, "listening");
+  const { port } = server.address() as AddressInfo;
+  const caller = spawn(process.execPath, ["-e", `net.connect(${port}, "127.0.0.1")`]);
+  onTestFinished(() => void caller.kill());
+  const [socket] = (await once(server, "connection")) as [Socket];
+  const isOwn = (uid: number | null, ...pids: number[]) => isCallerOfJob(socket, { uid, pids: () => pids });
+  const otherUid = Number(process.getuid?.()) + 1;
+
+  expect(await isOwn(null)).toBe(true);
+  expect(await isOwn(otherUid, Number(caller.pid))).toBe(true);
+  expect(await isOwn(otherUid, process.pid)).toBe(false);
 });

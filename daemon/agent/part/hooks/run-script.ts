@@ -14,20 +14,27 @@ export async function runScript(
   return (await readScript(script, args, user, signal)).fault;
 }
 
-/** The same, and returns its stdout too. */
+/** The same, and returns its stdout too. `input` is its stdin. */
 export async function readScript(
   script: string,
   args: readonly string[],
   user: string | undefined,
   signal = AbortSignal.timeout(SCRIPT_MS_MAX),
+  input?: string,
 ): Promise<{ readonly output: string; readonly fault: string | null }> {
   const as = runAs(user);
   if (as.kind === "refused") return { output: "", fault: as.reason };
   const argv = ["/bin/sh", "-c", script, "sh", ...args];
   const [program = "", ...words] = as.kind === "user" ? asUser(as.user, argv) : argv;
   return new Promise((resolve) => {
-    execFile(program, words, { env: { PATH: systemPath, LC_ALL: "C" }, signal }, (error, output, stderr) =>
-      resolve({ output, fault: error && (stderr.split("\n", 1)[0] || error.message) }),
+    const { stdin } = execFile(
+      program,
+      words,
+      { env: { PATH: systemPath, LC_ALL: "C" }, signal },
+      (error, output, stderr) =>
+        resolve({ output, fault: error && (stderr.split("\n", 1)[0] || error.message) }),
     );
+    // A script may end without reading it.
+    if (input !== undefined) stdin?.on("error", () => undefined).end(input);
   });
 }
