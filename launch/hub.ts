@@ -1,4 +1,5 @@
 import { type HubAddress, type HubSnapshot, parseHubAddress } from "../model/data/hub.ts";
+import { OWN_CACHE_VARIABLE, OWN_ENDPOINT_VARIABLE } from "../model/data/hub-variables.ts";
 import type { JobData, JobSpec } from "../model/job/job.ts";
 import type { LaunchInput } from "./launch-input.ts";
 import { layoutOf } from "./layout.ts";
@@ -10,8 +11,6 @@ type Variables = Readonly<Record<string, string>>;
 
 /** It is in TMPDIR, which is deleted with the attempt. The dot saves it from `rm -r $TMPDIR/*`. */
 export const HUB_CACHE_NAME = ".hf-hub";
-/** Names the hub to which the node passes all other requests. */
-export const UPSTREAM_VARIABLE = "GPUMESH_HF_ENDPOINT";
 
 /** The job's models of the hub, in its own order. */
 export function listHubModels({
@@ -33,8 +32,8 @@ export function hubVariables(input: LaunchInput, user: Variables): Variables {
     HF_HUB_CACHE: `${layoutOf(input).tmp}/${HUB_CACHE_NAME}`,
     // That store would leave links to this attempt's folder in the repositories of the user's own cache.
     HF_HUB_DISABLE_SHARED_BLOBS: "1",
-    [UPSTREAM_VARIABLE]: user["HF_ENDPOINT"] || first.endpoint,
-    GPUMESH_HF_HUB_CACHE: user["HF_HUB_CACHE"] ?? (spec.container === undefined ? "" : "$HF_HUB_CACHE"),
+    [OWN_ENDPOINT_VARIABLE]: user["HF_ENDPOINT"] || first.endpoint,
+    [OWN_CACHE_VARIABLE]: user["HF_HUB_CACHE"] ?? (spec.container === undefined ? "" : "$HF_HUB_CACHE"),
   };
 }
 
@@ -48,7 +47,7 @@ export function hubWords({ paths }: LaunchInput): readonly string[] {
  * models stay. An image without the variable leaves its name.
  */
 const LINK_OWN_CACHE = `(
-  own=$GPUMESH_HF_HUB_CACHE
+  own=$${OWN_CACHE_VARIABLE}
   case $own in '' | '$HF_HUB_CACHE' | "$HF_HUB_CACHE")
     own=\${HUGGINGFACE_HUB_CACHE:-\${HF_HOME:-\${XDG_CACHE_HOME:-~/.cache}/huggingface}/hub}
   esac

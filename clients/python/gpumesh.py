@@ -845,6 +845,9 @@ class Mesh:
                 error = ConnectionError(f"{parts.netloc} does not answer: {broken!r}")
             if isinstance(error, GpumeshError) and error.code != "unavailable":
                 raise error
+            if isinstance(error, GpumeshError) and str(error).startswith("still copying"):  # The mesh works for this call.
+                until = math.inf
+                continue
             until = min(until, time.monotonic() + _RETRY_SECONDS)
             if time.monotonic() > until and url == usual_url:
                 raise error
@@ -913,7 +916,8 @@ def _read_hub_login():
     if not token:
         with contextlib.suppress(FileNotFoundError):
             token = Path(get("HF_TOKEN_PATH") or os.path.join(home, "token")).expanduser().read_text()
-    return {name: value for name, value in (("HF_TOKEN", token.strip()), ("HF_ENDPOINT", get("HF_ENDPOINT"))) if value}
+    endpoint = get("GPUMESH_HF_ENDPOINT") or get("HF_ENDPOINT")
+    return {name: value for name, value in (("HF_TOKEN", token.strip()), ("HF_ENDPOINT", endpoint)) if value}
 
 
 def _warn(message):

@@ -162,6 +162,17 @@ describe("the submitter's variables", () => {
     expect(packSubmitted(script, caller)).toEqual({ ...variables, SBATCH_SCRIPT_0: script.text });
   });
 
+  it("from a job with a model of the hub, are those that its attempt has replaced", () => {
+    const ofAttempt = { HF_ENDPOINT: "http://127.1.2.3:299/secret", HF_HUB_CACHE: "/attempt/tmp/.hf-hub" };
+    const own = { GPUMESH_HF_ENDPOINT: "https://mirror.example", GPUMESH_HF_HUB_CACHE: "" };
+    const script = scriptWith("");
+
+    expect(packSubmitted(script, { ...ofAttempt, ...own })).toEqual({
+      HF_ENDPOINT: "https://mirror.example",
+      SBATCH_SCRIPT_0: script.text,
+    });
+  });
+
   it("keeps values out of the part of the job that others can read", () => {
     expect(JSON.stringify(nativeJob(scriptWith("--export=ALL,KEY=hunter2"), 0))).not.toContain("hunter2");
   });

@@ -1,3 +1,4 @@
+import { restoreHubVariables } from "../../model/data/hub-variables.ts";
 import { LIST_ENTRIES_MAX, TEXT_LENGTH_MAX } from "../../jobfile/limits.ts";
 import { secretOfVariable } from "../../model/job/batch-variables.ts";
 import { VARIABLES_LENGTH_MAX } from "../../model/text/environment-limits.ts";
@@ -26,7 +27,7 @@ export function packSubmitted({ text, options, container }: PlannedScript, calle
   const isOfImage = (name: string): boolean =>
     container !== undefined && OF_FILE_SYSTEM.test(name) && !container.variables.includes(name);
   const implied = pick(
-    caller,
+    restoreHubVariables(caller),
     (name) => (all || name === "HOME") && !OF_SUBMITTER.test(name) && !isOfImage(name),
   );
   const variables = Object.entries(

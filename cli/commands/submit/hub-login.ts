@@ -1,5 +1,6 @@
 import { homedir } from "node:os";
 import { join } from "node:path";
+import { restoreHubVariables } from "../../../model/data/hub-variables.ts";
 import { defined } from "../../../model/defined.ts";
 import { readIfThere } from "../../../runtime/read-if-there.ts";
 
@@ -15,7 +16,7 @@ export function readHubLogin(
     HF_TOKEN_PATH,
     HF_HOME,
     XDG_CACHE_HOME,
-  } = environment;
+  } = restoreHubVariables(environment);
   const file = HF_TOKEN_PATH || join(HF_HOME || join(XDG_CACHE_HOME || "~/.cache", "huggingface"), "token");
   const token = HF_TOKEN || HUGGING_FACE_HUB_TOKEN || readIfThere(file.replace(/^~(?=\/)/, () => HOME));
   return defined({ HF_ENDPOINT: HF_ENDPOINT || undefined, HF_TOKEN: token?.trim() || undefined });

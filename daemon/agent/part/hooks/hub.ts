@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { placeOfData } from "../../../../launch/data-places.ts";
-import { HUB_CACHE_NAME, UPSTREAM_VARIABLE } from "../../../../launch/hub.ts";
+import { HUB_CACHE_NAME } from "../../../../launch/hub.ts";
+import { OWN_ENDPOINT_VARIABLE } from "../../../../model/data/hub-variables.ts";
 import { errorMessage } from "../../../../runtime/errors.ts";
 import { deriveEndpointUrl } from "../../hub/endpoint-url.ts";
 import { HubEndpoint } from "../../hub/hub-endpoint.ts";
@@ -92,7 +93,7 @@ export class HubHook implements PreparationHook {
   #findUpstream(): string {
     const { jobLaunch } = this.#plan.withSecrets(this.#secrets.values);
     if (jobLaunch.kind === "refused") throw new Error(jobLaunch.reason);
-    return (jobLaunch.environment[UPSTREAM_VARIABLE] ?? "").replace(/\/+$/, "");
+    return (jobLaunch.environment[OWN_ENDPOINT_VARIABLE] ?? "").replace(/\/+$/, "");
   }
 
   async #addToCache(endpoint: HubEndpoint, model: PinnedModel, signal: AbortSignal): Promise<void> {
