@@ -81,7 +81,6 @@ export class Users {
     }
     this.#daemons.report(job, { kind: "exited", exits: [testExit(0)] });
     this.#daemons.report(job, { kind: "stopped", exits: [], ...(kind === "small" && { noResults: true }) });
-    this.#want(id, "code", undefined);
     this.#want(id, "checkpoint", undefined);
     if (kind === "model") this.#want(id, "model", resultsKey(id, job.attempts, node));
   }
