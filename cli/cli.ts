@@ -11,6 +11,7 @@ import { CliError, EXIT } from "./exit-code.ts";
 import { jsonDocument } from "./output/json.ts";
 import { visibleLines } from "./output/visible.ts";
 import type { StdinSurvey } from "./stdin-survey.ts";
+import { StatusLine } from "./output/status-line.ts";
 
 type Output = Writable & { readonly columns?: number | undefined };
 
@@ -135,6 +136,7 @@ export async function withMesh<T>(
   // Nothing waits for it here. If it is still busy when the command is done, the process ends up to 2 s later.
   if (cli.agent === undefined) void renewContext(folder, context);
   let addresses: readonly string[] = [];
+  const progress = new StatusLine(cli);
   const mesh = await connectMesh({
     ...cli.agent?.connection,
     context,
@@ -142,6 +144,7 @@ export async function withMesh<T>(
     onAddresses: (told) => void (addresses = told),
     retryForMs: (options.timeout ?? timeouts.answered) * 1_000,
     unansweredForMs: (options.timeout ?? timeouts.unanswered) * 1_000,
+    onProgress: (text) => (text === null ? progress.end() : progress.update(() => text)),
     onTrouble: (remainingMs) => {
       const seconds = Math.ceil(remainingMs / 1_000);
       note(cli, `Still waiting for the mesh, for up to ${seconds} s more.`);

@@ -65,6 +65,7 @@ const API_CALLS = {
   ReadJobUpload: { role: "reader", scope: { jobId: "job" }, route: "local" },
   // A transfer needs a certificate.
   GrantJobFiles: { role: "reader", scope: { jobId: "job" }, route: "local", tokens: false },
+  AwaitCheckpoint: { role: "reader", scope: { jobId: "job" } },
   ExplainJob: { role: "reader", scope: { jobId: "job" }, dashboard: true },
   GetResumeTest: { role: "reader", scope: { jobId: "job" } },
   PlanJob: { role: "reader", scope: "handler" },

@@ -106,5 +106,5 @@ it("makes one event of each save, with the source that --data takes", () => {
     return watch.eventsOf(cluster.state, [key], { index: 1, at: cluster.now });
   });
   expect(events).toMatchObject([{ kind: "job.checkpointed", job }]);
-  expect(events[0]?.text).toContain(`job://${job}@1/out/step-5`);
+  expect(events[0]?.text).toContain(`job://${job}@save1/out/step-5`);
 });

@@ -106,6 +106,8 @@ export interface ConnectOptions {
    * Called when a call has failed for 3 s, with the time left for more tries. Called once for calls that fail together.
    */
   readonly onTrouble?: (remainingMs: number) => void;
+  /** Called every few seconds while the mesh copies a job's folder for a call, and with null when any call is over. */
+  readonly onProgress?: (text: string | null) => void;
   /**
    * Called at each reply with the address that gave it, followed by others of the mesh. With this option the client
    * also uses these addresses; without it, only those of its context.

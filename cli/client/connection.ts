@@ -11,6 +11,7 @@ import { checkLeaderVersion, FOR_ANY_VERSION } from "./mesh-version.ts";
 import { abortReason } from "./pause.ts";
 import { renewNow } from "./renew-context.ts";
 import { Retrying } from "./retrying.ts";
+import { STILL_COPYING } from "../../model/data/job-source.ts";
 
 /** Opens one stream from the mesh. */
 export type Open<Message> = (api: ApiClient, options: CallOptions) => ClientReadableStream<Message>;
@@ -25,6 +26,7 @@ export interface ConnectionOptions {
   readonly signal?: AbortSignal | undefined;
   readonly onAddresses?: ((addresses: readonly string[]) => void) | undefined;
   readonly onTrouble?: ((remainingMs: number) => void) | undefined;
+  readonly onProgress?: ((text: string | null) => void) | undefined;
 }
 
 interface Connecting {
@@ -66,6 +68,7 @@ export class Connection {
   readonly #stopped = new AbortController();
   readonly #unlink: () => void;
   readonly #onTrouble: ((remainingMs: number) => void) | undefined;
+  readonly #onProgress: ConnectionOptions["onProgress"];
   readonly #onAddresses: ConnectionOptions["onAddresses"];
   #addresses: readonly string[];
   #troubleToldAt = -Infinity;
@@ -81,12 +84,14 @@ export class Connection {
       signal,
       renewIn,
       onTrouble,
+      onProgress,
       onAddresses,
       openLine: open = openDaemonChannel,
     }: ConnectionOptions,
   ) {
     this.#openLine = open;
     this.#onTrouble = onTrouble;
+    this.#onProgress = onProgress;
     this.#onAddresses = context.forwarded ? undefined : onAddresses;
     this.#addresses = context.addresses;
     this.meshId = context.meshId;
@@ -165,7 +170,7 @@ export class Connection {
   }
 
   /**
-   * Carries out a call on any daemon, and repeats it if no answer comes. Rejects with `ApiError`, `MeshUnreachable` or
+   * Carries out a call on any daemon, and repeats it if no answer comes, or while the mesh copies files for it. Rejects with `ApiError`, `MeshUnreachable` or
    * the signal's reason.
    */
   async unary<Name extends keyof ApiClient>(
@@ -175,6 +180,7 @@ export class Connection {
     if (!FOR_ANY_VERSION.has(name)) await this.checkVersion();
     const signal = this.#stopped.signal;
     const retrying = new Retrying(this, signal);
+    using _ = { [Symbol.dispose]: () => this.#onProgress?.(null) };
     for (;;) {
       const { address } = this;
       if (signal.aborted) throw abortReason(signal);
@@ -187,7 +193,10 @@ export class Connection {
         if (signal.aborted) throw abortReason(signal);
         const error = await this.#unlessRenewed(address, line, failure);
         if (!(error instanceof BrokenCall)) throw error;
-        await retrying.after(address, error);
+        if (error.message.startsWith(STILL_COPYING)) {
+          retrying.succeeded();
+          this.#onProgress?.(error.message);
+        } else await retrying.after(address, error);
       }
     }
   }

@@ -692,7 +692,8 @@ class Mesh:
         """Submits the text of a job file or a sweep file. `job` has the properties that decide what is uploaded with it."""
         request["jobFile" if method == "SubmitJob" else "sweepFile"] = text
         named = {*filter(os.environ.get, [*re.findall(r"[-\w]+", text), *_DEFAULT_SECRETS])}
-        if any(str(one.get("from")).startswith("hf://") for one in _list_data_sets(job)):
+        # The source of a sweep's data may be a parameter.
+        if "hf://" in text and any(not str(one.get("from", "job:")).startswith("job:") for one in _list_data_sets(job)):
             request["secrets"] = {**_read_hub_login(), **request["secrets"]}
         uploaded = [path for path, is_local in _find_project_data(job).items() if is_local]
         if workdir is not None or uploaded:

@@ -51,6 +51,7 @@ import * as apiTokenCalls from "./users/api-token-calls.ts";
 import * as quotaCalls from "./users/quota-calls.ts";
 import * as usageCalls from "./users/usage-calls.ts";
 import * as userCalls from "./users/user-calls.ts";
+import { awaitCheckpoint } from "./jobs/await-checkpoint.ts";
 
 export type Handler<Request = object, Reply = object> = (
   context: ApiContext,
@@ -87,6 +88,7 @@ export const leaderCalls = (decide: Decide, planScaling: PlanScaling, events: Pi
     ...submitCalls,
     ...sweepCalls,
     dryRun,
+    awaitCheckpoint,
     parseFile,
     ...confirmDead,
     ...drainCalls,

@@ -17,12 +17,17 @@ export interface StorageMesh extends MeshAccess {
   readonly log: Logger;
 }
 
-/** Has a second node fetch an upload, if one can. Returns its holders. The leader adds a missing copy later. */
+/**
+ * Has a second node fetch an upload, if one can. Returns its holders. The leader adds a missing copy later.
+ *
+ * @param partners are asked before the leader's choice
+ */
 export async function makeSecondCopy<Name extends keyof MemberCalls>(
   { self, directory, peers, leaderName, log }: StorageMesh,
   id: string,
   name: Name,
   request: RequestOf<MemberCalls[Name]>,
+  partners: readonly string[] = [],
 ): Promise<string[]> {
   const others = directory
     .members()
@@ -32,7 +37,7 @@ export async function makeSecondCopy<Name extends keyof MemberCalls>(
     .call(ASK_MS_MAX, "peer.placeArtifact", { id })
     // There is no leader.
     .catch(() => ({ nodes: preferred(others, id).slice(0, NODES_TRIED_MAX) }));
-  for (const node of nodes)
+  for (const node of new Set([...partners.filter((partner) => partner !== self), ...nodes]))
     try {
       // Without a deadline: the other node gives up when nothing moves.
       await callPeer(peers, node, new AbortController().signal, name, request);

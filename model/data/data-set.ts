@@ -53,8 +53,8 @@ export function describeSource({ from, include = [], exclude = [] }: JobData): s
 
 /** The entry with the version that one of `pinned` has of its source. */
 export function withPinnedSource(one: JobData, pinned: readonly JobData[]): JobData {
-  const { hub, content, isPrivate, isFile } = pinned.find((other) => hasSameSource(one, other)) ?? {};
-  return defined({ ...one, hub, content, isPrivate, isFile });
+  const { hub, origin, content, isPrivate, isFile } = pinned.find((other) => hasSameSource(one, other)) ?? {};
+  return defined({ ...one, hub, origin, content, isPrivate, isFile });
 }
 
 /** The variable that tells a job where a data set is. */

@@ -3,21 +3,21 @@ import type { JobSpec } from "../job/job.ts";
 import { defined } from "../defined.ts";
 
 export const JOB_SCHEME = "job://";
-export const JOB_SOURCE_FORM = `${JOB_SCHEME}JOB[@CHECKPOINT]/FOLDER, such as ${JOB_SCHEME}12/out/best`;
+export const JOB_SOURCE_FORM = `${JOB_SCHEME}JOB[@saveN]/FOLDER, such as ${JOB_SCHEME}12/out/best`;
 /** Begins the message of an UNAVAILABLE that is no failure: the client shows it, and repeats its call without a time limit. */
 export const STILL_COPYING = "still copying";
 
-/** A folder of a job, as `job://JOB[@CHECKPOINT]/FOLDER` names it. */
+/** A folder of a job, as `job://JOB[@saveN]/FOLDER` names it. */
 export interface JobSource {
   /** A number or a name, as commands take it. */
   readonly job: string;
-  /** The `saveNumber` of a checkpoint. */
+  /** The `saveNumber` of a checkpoint. It has a prefix, because `12@2` names an attempt in `--resume-from`. */
   readonly checkpoint?: number;
   /** Relative, and empty for the whole working directory. */
   readonly folder: string;
 }
 
-const SOURCE = /^job:\/\/([^/@]+)(?:@([1-9]\d{0,8}))?(?:\/(.*))?$/s;
+const SOURCE = /^job:\/\/([^/@]+)(?:@save([1-9]\d{0,8}))?(?:\/(.*))?$/s;
 /** `--data` splits its word at colons and commas. */
 const RESERVED = /[%:,]/g;
 const ESCAPED = /%(?:25|3A|2C)/gi;
@@ -32,7 +32,7 @@ export function parseJobSource(from: string | undefined): JobSource | undefined 
 
 export function formatJobSource({ job, checkpoint, folder }: JobSource): string {
   const path = normalize(folder).replaceAll(RESERVED, (sign) => encodeURIComponent(sign));
-  return `${JOB_SCHEME}${job}${checkpoint === undefined ? "" : `@${checkpoint}`}${path && `/${path}`}`;
+  return `${JOB_SCHEME}${job}${checkpoint === undefined ? "" : `@save${checkpoint}`}${path && `/${path}`}`;
 }
 
 /** The job's checkpoint directory as a folder of a source; null unless its text says where in the working directory it is. */

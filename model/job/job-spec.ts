@@ -179,6 +179,13 @@ const jobData: z.ZodType<JobData> = z.object({
   upload: z.literal(true).exactOptional(),
   isFile: z.literal(true).exactOptional(),
   from: text.exactOptional(),
+  origin: z
+    .object({
+      job: z.int(),
+      checkpoint: z.int().exactOptional(),
+      hasSecrets: z.literal(true).exactOptional(),
+    })
+    .exactOptional(),
   include: z.array(text).readonly().exactOptional(),
   exclude: z.array(text).readonly().exactOptional(),
   hub: z.object({ endpoint: text, commit: text, key: text, files: z.int(), bytes: z.int() }).exactOptional(),

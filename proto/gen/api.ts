@@ -9,6 +9,8 @@ import type { Attempt as _gpumesh_v1_Attempt, Attempt__Output as _gpumesh_v1_Att
 import type { AttemptNetwork as _gpumesh_v1_AttemptNetwork, AttemptNetwork__Output as _gpumesh_v1_AttemptNetwork__Output } from './gpumesh/v1/AttemptNetwork.ts';
 import type { AttemptPart as _gpumesh_v1_AttemptPart, AttemptPart__Output as _gpumesh_v1_AttemptPart__Output } from './gpumesh/v1/AttemptPart.ts';
 import type { AuditEntry as _gpumesh_v1_AuditEntry, AuditEntry__Output as _gpumesh_v1_AuditEntry__Output } from './gpumesh/v1/AuditEntry.ts';
+import type { AwaitCheckpointReply as _gpumesh_v1_AwaitCheckpointReply, AwaitCheckpointReply__Output as _gpumesh_v1_AwaitCheckpointReply__Output } from './gpumesh/v1/AwaitCheckpointReply.ts';
+import type { AwaitCheckpointRequest as _gpumesh_v1_AwaitCheckpointRequest, AwaitCheckpointRequest__Output as _gpumesh_v1_AwaitCheckpointRequest__Output } from './gpumesh/v1/AwaitCheckpointRequest.ts';
 import type { AzureAccount as _gpumesh_v1_AzureAccount, AzureAccount__Output as _gpumesh_v1_AzureAccount__Output } from './gpumesh/v1/AzureAccount.ts';
 import type { BackupKey as _gpumesh_v1_BackupKey, BackupKey__Output as _gpumesh_v1_BackupKey__Output } from './gpumesh/v1/BackupKey.ts';
 import type { BackupPiece as _gpumesh_v1_BackupPiece, BackupPiece__Output as _gpumesh_v1_BackupPiece__Output } from './gpumesh/v1/BackupPiece.ts';
@@ -39,6 +41,8 @@ import type { ConfirmDeadReply as _gpumesh_v1_ConfirmDeadReply, ConfirmDeadReply
 import type { ConfirmDeadRequest as _gpumesh_v1_ConfirmDeadRequest, ConfirmDeadRequest__Output as _gpumesh_v1_ConfirmDeadRequest__Output } from './gpumesh/v1/ConfirmDeadRequest.ts';
 import type { Content as _gpumesh_v1_Content, Content__Output as _gpumesh_v1_Content__Output } from './gpumesh/v1/Content.ts';
 import type { ContentPiece as _gpumesh_v1_ContentPiece, ContentPiece__Output as _gpumesh_v1_ContentPiece__Output } from './gpumesh/v1/ContentPiece.ts';
+import type { CopyJobFolderReply as _gpumesh_v1_CopyJobFolderReply, CopyJobFolderReply__Output as _gpumesh_v1_CopyJobFolderReply__Output } from './gpumesh/v1/CopyJobFolderReply.ts';
+import type { CopyJobFolderRequest as _gpumesh_v1_CopyJobFolderRequest, CopyJobFolderRequest__Output as _gpumesh_v1_CopyJobFolderRequest__Output } from './gpumesh/v1/CopyJobFolderRequest.ts';
 import type { CopyResultsRequest as _gpumesh_v1_CopyResultsRequest, CopyResultsRequest__Output as _gpumesh_v1_CopyResultsRequest__Output } from './gpumesh/v1/CopyResultsRequest.ts';
 import type { CreateApiTokenReply as _gpumesh_v1_CreateApiTokenReply, CreateApiTokenReply__Output as _gpumesh_v1_CreateApiTokenReply__Output } from './gpumesh/v1/CreateApiTokenReply.ts';
 import type { CreateApiTokenRequest as _gpumesh_v1_CreateApiTokenRequest, CreateApiTokenRequest__Output as _gpumesh_v1_CreateApiTokenRequest__Output } from './gpumesh/v1/CreateApiTokenRequest.ts';
@@ -122,6 +126,7 @@ import type { JobComponent as _gpumesh_v1_JobComponent, JobComponent__Output as 
 import type { JobFile as _gpumesh_v1_JobFile, JobFile__Output as _gpumesh_v1_JobFile__Output } from './gpumesh/v1/JobFile.ts';
 import type { JobFiles as _gpumesh_v1_JobFiles, JobFiles__Output as _gpumesh_v1_JobFiles__Output } from './gpumesh/v1/JobFiles.ts';
 import type { JobFilter as _gpumesh_v1_JobFilter, JobFilter__Output as _gpumesh_v1_JobFilter__Output } from './gpumesh/v1/JobFilter.ts';
+import type { JobFolderPart as _gpumesh_v1_JobFolderPart, JobFolderPart__Output as _gpumesh_v1_JobFolderPart__Output } from './gpumesh/v1/JobFolderPart.ts';
 import type { JobPause as _gpumesh_v1_JobPause, JobPause__Output as _gpumesh_v1_JobPause__Output } from './gpumesh/v1/JobPause.ts';
 import type { JobSchema as _gpumesh_v1_JobSchema, JobSchema__Output as _gpumesh_v1_JobSchema__Output } from './gpumesh/v1/JobSchema.ts';
 import type { JobServer as _gpumesh_v1_JobServer, JobServer__Output as _gpumesh_v1_JobServer__Output } from './gpumesh/v1/JobServer.ts';
@@ -343,6 +348,8 @@ export interface ProtoGrpcType {
       AttemptNetwork: MessageTypeDefinition<_gpumesh_v1_AttemptNetwork, _gpumesh_v1_AttemptNetwork__Output>
       AttemptPart: MessageTypeDefinition<_gpumesh_v1_AttemptPart, _gpumesh_v1_AttemptPart__Output>
       AuditEntry: MessageTypeDefinition<_gpumesh_v1_AuditEntry, _gpumesh_v1_AuditEntry__Output>
+      AwaitCheckpointReply: MessageTypeDefinition<_gpumesh_v1_AwaitCheckpointReply, _gpumesh_v1_AwaitCheckpointReply__Output>
+      AwaitCheckpointRequest: MessageTypeDefinition<_gpumesh_v1_AwaitCheckpointRequest, _gpumesh_v1_AwaitCheckpointRequest__Output>
       AzureAccount: MessageTypeDefinition<_gpumesh_v1_AzureAccount, _gpumesh_v1_AzureAccount__Output>
       BackupKey: MessageTypeDefinition<_gpumesh_v1_BackupKey, _gpumesh_v1_BackupKey__Output>
       BackupPiece: MessageTypeDefinition<_gpumesh_v1_BackupPiece, _gpumesh_v1_BackupPiece__Output>
@@ -373,6 +380,8 @@ export interface ProtoGrpcType {
       ConfirmDeadRequest: MessageTypeDefinition<_gpumesh_v1_ConfirmDeadRequest, _gpumesh_v1_ConfirmDeadRequest__Output>
       Content: MessageTypeDefinition<_gpumesh_v1_Content, _gpumesh_v1_Content__Output>
       ContentPiece: MessageTypeDefinition<_gpumesh_v1_ContentPiece, _gpumesh_v1_ContentPiece__Output>
+      CopyJobFolderReply: MessageTypeDefinition<_gpumesh_v1_CopyJobFolderReply, _gpumesh_v1_CopyJobFolderReply__Output>
+      CopyJobFolderRequest: MessageTypeDefinition<_gpumesh_v1_CopyJobFolderRequest, _gpumesh_v1_CopyJobFolderRequest__Output>
       CopyResultsRequest: MessageTypeDefinition<_gpumesh_v1_CopyResultsRequest, _gpumesh_v1_CopyResultsRequest__Output>
       CreateApiTokenReply: MessageTypeDefinition<_gpumesh_v1_CreateApiTokenReply, _gpumesh_v1_CreateApiTokenReply__Output>
       CreateApiTokenRequest: MessageTypeDefinition<_gpumesh_v1_CreateApiTokenRequest, _gpumesh_v1_CreateApiTokenRequest__Output>
@@ -456,6 +465,7 @@ export interface ProtoGrpcType {
       JobFile: MessageTypeDefinition<_gpumesh_v1_JobFile, _gpumesh_v1_JobFile__Output>
       JobFiles: MessageTypeDefinition<_gpumesh_v1_JobFiles, _gpumesh_v1_JobFiles__Output>
       JobFilter: MessageTypeDefinition<_gpumesh_v1_JobFilter, _gpumesh_v1_JobFilter__Output>
+      JobFolderPart: MessageTypeDefinition<_gpumesh_v1_JobFolderPart, _gpumesh_v1_JobFolderPart__Output>
       JobPause: MessageTypeDefinition<_gpumesh_v1_JobPause, _gpumesh_v1_JobPause__Output>
       JobSchema: MessageTypeDefinition<_gpumesh_v1_JobSchema, _gpumesh_v1_JobSchema__Output>
       JobServer: MessageTypeDefinition<_gpumesh_v1_JobServer, _gpumesh_v1_JobServer__Output>

@@ -1705,6 +1705,27 @@ interface CaRotation__Output {
    */
   'certifiedUsers': (string)[];
 }
+/**
+ * Without `source` and `ended_as`, nothing has happened for some seconds: call again with `after`.
+ */
+interface AwaitCheckpointReply__Output {
+  /**
+   * As in the request, or the number that its absence has meant.
+   */
+  'after': (number);
+  /**
+   * The next declared save that the job has. The job has replaced those between `after` and this one.
+   */
+  'number': (number);
+  /**
+   * That save as a job file's `data.from` takes it, such as `job://12@save3/out/checkpoint-800`.
+   */
+  'source': (string);
+  /**
+   * The state of a job that has ended, and has no further save.
+   */
+  'endedAs': (string);
+}
 interface BackupSchedule__Output {
   /**
    * Empty if there is no schedule.
@@ -2777,6 +2798,17 @@ interface ResumeTestPlan__Output {
    */
   'waitsFor': (string);
 }
+/**
+ * Only for `from`.
+ */
+interface SetDataSetReply__Output {
+  'content': (Content__Output | null);
+  'files': (number);
+  /**
+   * The version that it has taken, such as `job://12@save3/out/best`.
+   */
+  'source': (string);
+}
 interface SetPersonReply__Output {
   'person': (Person__Output | null);
   /**
@@ -3469,6 +3501,22 @@ interface DataCalls {
     readonly workspace?: string | undefined;
     readonly requestId?: string;
   }): Promise<void>;
+  /**
+   * Names a folder of a job as a data set. The nodes copy it among themselves.
+   *
+   * @param from such as `job://12/out/best`
+   */
+  putDataSetFromJob(name: string, from: string, options?: {
+    readonly workspace?: string | undefined;
+    readonly requestId?: string;
+  }): Promise<SetDataSetReply__Output>;
+  /**
+   * Waits for a declared save of a job, and has the job keep it and the later ones for some minutes. Without `source`, the job
+   * has ended.
+   *
+   * @param after the `number` of the last one that the caller has taken, or 0; by default the job's newest
+   */
+  waitForCheckpoint(id: number, after?: number): Promise<AwaitCheckpointReply__Output>;
   dataSets(): Promise<readonly DataSet__Output[]>;
 }
 interface EndedJobsOptions {
@@ -3892,6 +3940,8 @@ export interface ConnectOptions {
    * Called when a call has failed for 3 s, with the time left for more tries. Called once for calls that fail together.
    */
   readonly onTrouble?: (remainingMs: number) => void;
+  /** Called every few seconds while the mesh copies a job's folder for a call, and with null when any call is over. */
+  readonly onProgress?: (text: string | null) => void;
   /**
    * Called at each reply with the address that gave it, followed by others of the mesh. With this option the client
    * also uses these addresses; without it, only those of its context.

@@ -9,6 +9,8 @@ import type { Attempt as _gpumesh_v1_Attempt, Attempt__Output as _gpumesh_v1_Att
 import type { AttemptNetwork as _gpumesh_v1_AttemptNetwork, AttemptNetwork__Output as _gpumesh_v1_AttemptNetwork__Output } from './gpumesh/v1/AttemptNetwork.ts';
 import type { AttemptPart as _gpumesh_v1_AttemptPart, AttemptPart__Output as _gpumesh_v1_AttemptPart__Output } from './gpumesh/v1/AttemptPart.ts';
 import type { AuditEntry as _gpumesh_v1_AuditEntry, AuditEntry__Output as _gpumesh_v1_AuditEntry__Output } from './gpumesh/v1/AuditEntry.ts';
+import type { AwaitCheckpointReply as _gpumesh_v1_AwaitCheckpointReply, AwaitCheckpointReply__Output as _gpumesh_v1_AwaitCheckpointReply__Output } from './gpumesh/v1/AwaitCheckpointReply.ts';
+import type { AwaitCheckpointRequest as _gpumesh_v1_AwaitCheckpointRequest, AwaitCheckpointRequest__Output as _gpumesh_v1_AwaitCheckpointRequest__Output } from './gpumesh/v1/AwaitCheckpointRequest.ts';
 import type { BucketReply as _gpumesh_v1_BucketReply, BucketReply__Output as _gpumesh_v1_BucketReply__Output } from './gpumesh/v1/BucketReply.ts';
 import type { BucketRequest as _gpumesh_v1_BucketRequest, BucketRequest__Output as _gpumesh_v1_BucketRequest__Output } from './gpumesh/v1/BucketRequest.ts';
 import type { CancelJobReply as _gpumesh_v1_CancelJobReply, CancelJobReply__Output as _gpumesh_v1_CancelJobReply__Output } from './gpumesh/v1/CancelJobReply.ts';
@@ -32,6 +34,8 @@ import type { ConfirmDeadRequest as _gpumesh_v1_ConfirmDeadRequest, ConfirmDeadR
 import type { Content as _gpumesh_v1_Content, Content__Output as _gpumesh_v1_Content__Output } from './gpumesh/v1/Content.ts';
 import type { ContentPiece as _gpumesh_v1_ContentPiece, ContentPiece__Output as _gpumesh_v1_ContentPiece__Output } from './gpumesh/v1/ContentPiece.ts';
 import type { ControlOwnJobRequest as _gpumesh_v1_ControlOwnJobRequest, ControlOwnJobRequest__Output as _gpumesh_v1_ControlOwnJobRequest__Output } from './gpumesh/v1/ControlOwnJobRequest.ts';
+import type { CopyJobFolderReply as _gpumesh_v1_CopyJobFolderReply, CopyJobFolderReply__Output as _gpumesh_v1_CopyJobFolderReply__Output } from './gpumesh/v1/CopyJobFolderReply.ts';
+import type { CopyJobFolderRequest as _gpumesh_v1_CopyJobFolderRequest, CopyJobFolderRequest__Output as _gpumesh_v1_CopyJobFolderRequest__Output } from './gpumesh/v1/CopyJobFolderRequest.ts';
 import type { CopyLogsReply as _gpumesh_v1_CopyLogsReply, CopyLogsReply__Output as _gpumesh_v1_CopyLogsReply__Output } from './gpumesh/v1/CopyLogsReply.ts';
 import type { CopyLogsRequest as _gpumesh_v1_CopyLogsRequest, CopyLogsRequest__Output as _gpumesh_v1_CopyLogsRequest__Output } from './gpumesh/v1/CopyLogsRequest.ts';
 import type { CopyResultsRequest as _gpumesh_v1_CopyResultsRequest, CopyResultsRequest__Output as _gpumesh_v1_CopyResultsRequest__Output } from './gpumesh/v1/CopyResultsRequest.ts';
@@ -114,6 +118,7 @@ import type { JobComponent as _gpumesh_v1_JobComponent, JobComponent__Output as 
 import type { JobFile as _gpumesh_v1_JobFile, JobFile__Output as _gpumesh_v1_JobFile__Output } from './gpumesh/v1/JobFile.ts';
 import type { JobFiles as _gpumesh_v1_JobFiles, JobFiles__Output as _gpumesh_v1_JobFiles__Output } from './gpumesh/v1/JobFiles.ts';
 import type { JobFilter as _gpumesh_v1_JobFilter, JobFilter__Output as _gpumesh_v1_JobFilter__Output } from './gpumesh/v1/JobFilter.ts';
+import type { JobFolderPart as _gpumesh_v1_JobFolderPart, JobFolderPart__Output as _gpumesh_v1_JobFolderPart__Output } from './gpumesh/v1/JobFolderPart.ts';
 import type { JobPause as _gpumesh_v1_JobPause, JobPause__Output as _gpumesh_v1_JobPause__Output } from './gpumesh/v1/JobPause.ts';
 import type { JobSchema as _gpumesh_v1_JobSchema, JobSchema__Output as _gpumesh_v1_JobSchema__Output } from './gpumesh/v1/JobSchema.ts';
 import type { JobServer as _gpumesh_v1_JobServer, JobServer__Output as _gpumesh_v1_JobServer__Output } from './gpumesh/v1/JobServer.ts';
@@ -305,6 +310,8 @@ export interface ProtoGrpcType {
       AttemptNetwork: MessageTypeDefinition<_gpumesh_v1_AttemptNetwork, _gpumesh_v1_AttemptNetwork__Output>
       AttemptPart: MessageTypeDefinition<_gpumesh_v1_AttemptPart, _gpumesh_v1_AttemptPart__Output>
       AuditEntry: MessageTypeDefinition<_gpumesh_v1_AuditEntry, _gpumesh_v1_AuditEntry__Output>
+      AwaitCheckpointReply: MessageTypeDefinition<_gpumesh_v1_AwaitCheckpointReply, _gpumesh_v1_AwaitCheckpointReply__Output>
+      AwaitCheckpointRequest: MessageTypeDefinition<_gpumesh_v1_AwaitCheckpointRequest, _gpumesh_v1_AwaitCheckpointRequest__Output>
       BucketReply: MessageTypeDefinition<_gpumesh_v1_BucketReply, _gpumesh_v1_BucketReply__Output>
       BucketRequest: MessageTypeDefinition<_gpumesh_v1_BucketRequest, _gpumesh_v1_BucketRequest__Output>
       CancelJobReply: MessageTypeDefinition<_gpumesh_v1_CancelJobReply, _gpumesh_v1_CancelJobReply__Output>
@@ -331,6 +338,8 @@ export interface ProtoGrpcType {
       Content: MessageTypeDefinition<_gpumesh_v1_Content, _gpumesh_v1_Content__Output>
       ContentPiece: MessageTypeDefinition<_gpumesh_v1_ContentPiece, _gpumesh_v1_ContentPiece__Output>
       ControlOwnJobRequest: MessageTypeDefinition<_gpumesh_v1_ControlOwnJobRequest, _gpumesh_v1_ControlOwnJobRequest__Output>
+      CopyJobFolderReply: MessageTypeDefinition<_gpumesh_v1_CopyJobFolderReply, _gpumesh_v1_CopyJobFolderReply__Output>
+      CopyJobFolderRequest: MessageTypeDefinition<_gpumesh_v1_CopyJobFolderRequest, _gpumesh_v1_CopyJobFolderRequest__Output>
       CopyLogsReply: MessageTypeDefinition<_gpumesh_v1_CopyLogsReply, _gpumesh_v1_CopyLogsReply__Output>
       CopyLogsRequest: MessageTypeDefinition<_gpumesh_v1_CopyLogsRequest, _gpumesh_v1_CopyLogsRequest__Output>
       CopyResultsRequest: MessageTypeDefinition<_gpumesh_v1_CopyResultsRequest, _gpumesh_v1_CopyResultsRequest__Output>
@@ -413,6 +422,7 @@ export interface ProtoGrpcType {
       JobFile: MessageTypeDefinition<_gpumesh_v1_JobFile, _gpumesh_v1_JobFile__Output>
       JobFiles: MessageTypeDefinition<_gpumesh_v1_JobFiles, _gpumesh_v1_JobFiles__Output>
       JobFilter: MessageTypeDefinition<_gpumesh_v1_JobFilter, _gpumesh_v1_JobFilter__Output>
+      JobFolderPart: MessageTypeDefinition<_gpumesh_v1_JobFolderPart, _gpumesh_v1_JobFolderPart__Output>
       JobPause: MessageTypeDefinition<_gpumesh_v1_JobPause, _gpumesh_v1_JobPause__Output>
       JobSchema: MessageTypeDefinition<_gpumesh_v1_JobSchema, _gpumesh_v1_JobSchema__Output>
       JobServer: MessageTypeDefinition<_gpumesh_v1_JobServer, _gpumesh_v1_JobServer__Output>

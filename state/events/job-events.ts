@@ -80,8 +80,7 @@ export function eventOfSave(before: JobSummary | undefined, job: JobSummary): Ha
   const subject = `job ${nameRecord(job)} (${job.spec.name})`;
   const toEvent = (text: string): Happening => ({ kind: "job.checkpointed", ...identifyJob(job), text });
   const [save] = listSaves(job.steps ?? [], (before.declaredSaves ?? 0) + 1);
-  if (save !== undefined)
-    return toEvent(`${subject} has saved checkpoint ${save.saveNumber}: ${nameSave(before, save)}`);
+  if (save !== undefined) return toEvent(`${subject} has a new checkpoint: ${nameSave(before, save)}`);
   const isMarked = job.mark !== undefined && job.mark.at !== before.mark?.at;
   return isMarked && !takesSnapshots(before.spec) ? toEvent(`${subject} has marked a save`) : null;
 }

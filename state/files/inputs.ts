@@ -157,7 +157,7 @@ function toInput(
   };
 }
 
-function describeWriter(
+export function describeWriter(
   job: JobSummary | undefined,
 ): Pick<JobInput["parts"][number], "writtenFrom" | "sidecar"> {
   const { resumedFromAt, startedAt } = job?.history.at(-1) ?? {};

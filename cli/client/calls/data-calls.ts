@@ -2,6 +2,9 @@ import { randomUUID } from "node:crypto";
 import type { Content__Output } from "../../../proto/gen/gpumesh/v1/Content.ts";
 import type { DataSet__Output } from "../../../proto/gen/gpumesh/v1/DataSet.ts";
 import type { Connection } from "../connection.ts";
+import type { AwaitCheckpointReply__Output } from "../../../proto/gen/gpumesh/v1/AwaitCheckpointReply.ts";
+import type { SetDataSetReply__Output } from "../../../proto/gen/gpumesh/v1/SetDataSetReply.ts";
+import { defined } from "../../../model/defined.ts";
 
 export interface DataCalls {
   /**
@@ -23,6 +26,23 @@ export interface DataCalls {
       readonly requestId?: string;
     },
   ): Promise<void>;
+  /**
+   * Names a folder of a job as a data set. The nodes copy it among themselves.
+   *
+   * @param from such as `job://12/out/best`
+   */
+  putDataSetFromJob(
+    name: string,
+    from: string,
+    options?: { readonly workspace?: string | undefined; readonly requestId?: string },
+  ): Promise<SetDataSetReply__Output>;
+  /**
+   * Waits for a declared save of a job, and has the job keep it and the later ones for some minutes. Without `source`, the job
+   * has ended.
+   *
+   * @param after the `number` of the last one that the caller has taken, or 0; by default the job's newest
+   */
+  waitForCheckpoint(id: number, after?: number): Promise<AwaitCheckpointReply__Output>;
   dataSets(): Promise<readonly DataSet__Output[]>;
 }
 
@@ -38,6 +58,15 @@ export function dataCalls(connection: Connection): DataCalls {
         ...(content && { content, tree: "tree" in content }),
       };
       await connection.unary("setDataSet", request);
+    },
+    putDataSetFromJob: (name, from, { workspace, requestId = randomUUID() } = {}) =>
+      connection.unary("setDataSet", { requestId, name, from, ...defined({ workspace }) }),
+    async waitForCheckpoint(jobId, given) {
+      for (let after = given; ;) {
+        const reply = await connection.unary("awaitCheckpoint", { jobId, ...defined({ after }) });
+        if (reply.source !== "" || reply.endedAs !== "") return reply;
+        ({ after } = reply);
+      }
     },
     dataSets: async () => (await connection.unary("listDataSets", {})).dataSets,
   };

@@ -27,6 +27,7 @@ import { addCheckoutCommand } from "./checkout/command.ts";
 import { addExportCommand } from "./export.ts";
 import { addTestResumeCommand } from "./test-resume/test-resume.ts";
 import { hasEnded } from "../../client/has-ended.ts";
+import { awaitCheckpoint, type CheckpointFlags } from "./await-checkpoint.ts";
 
 /** `gpumesh job validate|schema|layout|submit|rerun|plan|list|show|why|logs|files|checkout|export|exec|forward|stacks|wait|checkpointed|hold|release|cancel|remove` */
 export function addJobCommands(program: Command, bind: Bind): void {
@@ -114,13 +115,23 @@ const FAILED_MEMBERS_SHOWN = 10;
 function addWaitCommand(group: Command, bind: Bind): void {
   const command = group
     .command("wait")
-    .description("wait until jobs have ended; exits with the exit code of the first that did not succeed");
-  bind<ChoiceFlags>(addChoice(command), (cli, options, words) =>
-    answerForJobs(cli, options, words, {
-      purpose: "wait",
-      expandSweep: (mesh, id) => awaitTrials(cli, mesh, id),
-      ask: (mesh, id) => answerAtEnd(cli, mesh, id),
-    }),
+    .description("wait until jobs have ended; exits with the exit code of the first that did not succeed")
+    .option(
+      "--checkpoint",
+      "wait for one job's next marked checkpoint instead, and print it for --data; exits with 1 if the job ends without one",
+    )
+    .option(
+      "--after <checkpoint>",
+      "with --checkpoint: the one after this earlier answer or number; if empty, the oldest that the job has",
+    );
+  bind<ChoiceFlags & CheckpointFlags>(addChoice(command), (cli, options, words) =>
+    (options.checkpoint ?? options.after) === undefined
+      ? answerForJobs(cli, options, words, {
+          purpose: "wait",
+          expandSweep: (mesh, id) => awaitTrials(cli, mesh, id),
+          ask: (mesh, id) => answerAtEnd(cli, mesh, id),
+        })
+      : awaitCheckpoint(cli, options, words),
   );
 }
 

@@ -1,9 +1,7 @@
 import { posix } from "node:path";
 import type { JobFile } from "../../client/client.ts";
 import { nameMatcher } from "../../../model/text/pattern.ts";
-
-/** As MAXSYMLINKS in Linux. */
-const LINKS_MAX = 40;
+import { followLinks } from "../../../transfer/follow-links.ts";
 
 type NameTest = (name: string) => boolean;
 
@@ -95,21 +93,14 @@ class ResultTree<File extends Listed> {
     return found.flat();
   }
 
-  /** Follows a link as its node would. The target is null if the way leaves the results, or is a circle. */
+  /** As `followLinks`, with the links on the way. */
   #resolve({ node, path }: File): { readonly target: string | null; readonly way: readonly File[] } {
     const way: File[] = [];
-    const [walked, ahead] = [[] as string[], path.split("/")];
-    for (let name; (name = ahead.shift()) !== undefined;) {
-      if (name === "" || name === ".") continue;
-      if (name === "..") {
-        if (walked.pop() === undefined) return { target: null, way };
-        continue;
-      }
-      const link = this.#links.get([node, ...walked, name].join("/"));
-      if (link === undefined) walked.push(name);
-      else if (way.push(link) > LINKS_MAX || link.link.startsWith("/")) return { target: null, way };
-      else ahead.unshift(...link.link.split("/"));
-    }
-    return { target: walked.join("/"), way };
+    const target = followLinks(path, (at) => {
+      const link = this.#links.get(`${node}/${at}`);
+      if (link !== undefined) way.push(link);
+      return link?.link;
+    });
+    return { target, way };
   }
 }

@@ -22,8 +22,9 @@ import { removeFolder } from "../../artifacts/remove-folder.ts";
 import type { Copy } from "../../artifacts/streams/copy-results.ts";
 import { keptFreeBytes, neighboursBytes } from "../../artifacts/trees/block-store.ts";
 import { isDiskFull, type Transfers } from "../../artifacts/streams/transfers.ts";
-import { ConflictingInputs, MergedInputs, type FetchedPart } from "./merge-inputs.ts";
+import { MergedInputs, type FetchedPart } from "./merge-inputs.ts";
 import { screenInput } from "./screen-input.ts";
+import { ConflictingInputs } from "../../artifacts/results/choose-among-nodes.ts";
 
 interface Mesh extends Pick<JobStorage, "withSpace"> {
   readonly directory: Directory;

@@ -1,22 +1,26 @@
 // Makes one tree of the files that several jobs have left. All of it is in a folder that only the daemon can enter.
 import type { PathLike } from "node:fs";
 import { lchown, mkdir, open, readFile, rename, unlink } from "node:fs/promises";
-import { extname } from "node:path";
 import ignore from "ignore";
 import { trimPath } from "../../../model/data/project-data.ts";
 import { contains, type IndexSet } from "../../../model/index-set.ts";
 import { memberId } from "../../../model/job/job-array.ts";
 import type { JobInput } from "../../../model/job/inputs.ts";
 import { checkPath, parentPath, pathOnDisk, shownPath, storedPath } from "../../../transfer/manifest.ts";
-import { isNamedAsSave, mayBeSave, TABLE } from "../../../transfer/save-names.ts";
+import { isNamedAsSave } from "../../../transfer/save-names.ts";
 import { findFiles, TREE_CHANGES_NAME, type FoundFile } from "../../artifacts/results/find-files.ts";
 import { isSameUpload } from "../../artifacts/results/uploaded-files.ts";
 import { parseUploads, type Upload } from "../../../model/job/upload-list.ts";
 import type { User } from "../../executor/run-as.ts";
+import {
+  BYTECODE,
+  chooseAmongNodes,
+  ConflictingInputs,
+  withLabel,
+} from "../../artifacts/results/choose-among-nodes.ts";
 
 const PIECE_BYTES = 1_048_576;
 const SAVES_MAX = 32;
-const BYTECODE = /(?:^|\/)__pycache__\//;
 
 type InputPart = JobInput["parts"][number];
 
@@ -42,9 +46,6 @@ interface Options {
   /** Those of `uploads` that are a map's items. A file that they lack may be another task's, which is worth no warning. */
   readonly items: ReadonlyMap<string, Upload> | undefined;
 }
-
-/** No try on another node would end otherwise. */
-export class ConflictingInputs extends Error {}
 
 /** Takes the inputs from the last to the first, so that a replaced version is never fetched. Paths are in latin1. */
 export class MergedInputs {
@@ -91,7 +92,8 @@ export class MergedInputs {
     const versions: Version[] = [];
     for (const part of parts) for await (const found of this.#readPart(input, part)) versions.push(found);
     for (const [path, ofNodes] of Map.groupBy(versions, (one) => one.path))
-      for (const version of await chooseAmongNodes(path, ofNodes)) await this.#addVersion(input, version);
+      for (const version of await chooseAmongNodes(path, ofNodes, isEqual))
+        await this.#addVersion(input, version);
   }
 
   /** Moves the present input's files into the tree. */
@@ -212,34 +214,6 @@ export class MergedInputs {
   }
 }
 
-/**
- * The nodes of a gang had a folder each, so none has overwritten another. Versions from before the start do not count, and a
- * sidecar's comes from another setup, so it is the last choice. Logs all arrive, under their nodes' names.
- */
-async function chooseAmongNodes(path: string, versions: readonly Version[]): Promise<readonly Version[]> {
-  const written = versions.filter(({ changedAtMs, part }) => changedAtMs >= (part.writtenFrom ?? -Infinity));
-  const preferred = versions.filter((one) => one.part.sidecar === undefined || written.includes(one));
-  const newest = (preferred.length > 0 ? preferred : versions).reduce((best, one) =>
-    one.changedAtMs > best.changedAtMs ? one : best,
-  );
-  for (const other of written) {
-    if (other === newest || BYTECODE.test(path) || (await isEqual(newest, other))) continue;
-    if (!mayBeSave(path) && !TABLE.test(path))
-      return written.map((one) =>
-        one === newest ? one : { ...one, path: withLabel(path, nameWriter(one.part)) },
-      );
-    const job = other.part.sidecar?.main ?? other.part.job;
-    throw new ConflictingInputs(
-      `${nameWriter(newest.part)} and ${nameWriter(other.part)} wrote different versions of ${shownPath(path)} in job ${job}, and one folder cannot hold both. Give each node's files their own names, or fetch them all: gpumesh job files get ${job}`,
-    );
-  }
-  return [newest];
-}
-
-function nameWriter({ node, sidecar }: InputPart): string {
-  return sidecar === undefined ? node : `${node}+${sidecar.name}`;
-}
-
 /** The resumed job has the saves that it still wants. Any other is one that it has deleted, or half of one that it never got. */
 function testForPassedOver({ resumed }: JobInput): (path: string) => boolean {
   if (resumed === undefined) return () => false;
@@ -252,12 +226,6 @@ function testForPassedOver({ resumed }: JobInput): (path: string) => boolean {
     path.startsWith(start) &&
     isNamedAsSave(path) &&
     !rules.some((one) => one.ignores(shownPath(path.slice(start.length))));
-}
-
-/** As a download numbers the files of a map: `scores.000500.csv`. */
-function withLabel(path: string, label: string): string {
-  const extension = extname(path);
-  return `${path.slice(0, path.length - extension.length)}.${label}${extension}`;
 }
 
 function describeClash(path: string): Error {

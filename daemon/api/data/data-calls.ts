@@ -6,7 +6,7 @@ import type { ListDataSetsReply } from "../../../proto/gen/gpumesh/v1/ListDataSe
 import type { ListDataSetsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListDataSetsRequest.ts";
 import type { SetDataSetReply } from "../../../proto/gen/gpumesh/v1/SetDataSetReply.ts";
 import type { SetDataSetRequest__Output } from "../../../proto/gen/gpumesh/v1/SetDataSetRequest.ts";
-import { findDataSet } from "../../../model/data/data-set.ts";
+import { findDataSet, type SetDataSet } from "../../../model/data/data-set.ts";
 import { seenBy, type Principal } from "../../../model/users/principal.ts";
 import type { StateView } from "../../../state/state-view.ts";
 import { Visibility } from "../../../state/visibility.ts";
@@ -16,13 +16,15 @@ import { authorizeOwned } from "../middleware/ownership.ts";
 import { mustBeOwn } from "../middleware/workspace-scope.ts";
 import { located } from "../../../state/artifacts/holders.ts";
 import { authorizeUploads } from "./authorize-upload.ts";
+import { checkUpgraded } from "../jobs/job-secrets.ts";
+import { pinJobFolder } from "./pin-job-folder.ts";
 
 export async function setDataSet(
   context: ApiContext,
   request: SetDataSetRequest__Output,
   by: Principal,
 ): Promise<SetDataSetReply> {
-  const { requestId, name, content: asked, files, fileBytes, tree } = request;
+  const { requestId, name, content: asked, from, files, fileBytes, tree } = request;
   checkRequestId(requestId);
   checkName(name);
   if (request.workspace) checkName(request.workspace);
@@ -32,17 +34,31 @@ export async function setDataSet(
       status.INVALID_ARGUMENT,
       "invalid content field: upload the files with PutContent, and pass its result unchanged",
     );
+  if (asked && from !== undefined)
+    throw new CallError(status.INVALID_ARGUMENT, "give one of content and from");
   const view = (await freshStore(context)).view();
   const workspace = chooseWorkspace(view, request, by);
   await authorizeUploads(context, by, [code]);
   const replaced = findDataSet(view.mesh, name, workspace ?? "");
   if (replaced?.workspace === workspace) authorizeOwned(view, by, `data set ${name}`, replaced?.putBy);
+  const set = async (content: SetDataSet["content"]): Promise<void> => {
+    if (context.isDryRun) return;
+    const command = { kind: "setDataSet", at: context.now(), requestId, name, content, by: by.name } as const;
+    await resultOf(storeOf(context).propose({ ...command, ...(workspace !== undefined && { workspace }) }));
+  };
+  if (from !== undefined) {
+    checkUpgraded(context, `the data set comes from ${from}`);
+    const {
+      content,
+      files: count,
+      source,
+    } = await pinJobFolder(context, { from, requestId, isShared: true }, by);
+    await set({ ...content, files: count });
+    return { content: { ...content, nodes: [...content.nodes] }, files: count, source };
+  }
   if (code === undefined && view.answerTo(requestId) === null) checkRemoval(view, name, workspace, by);
-  if (context.isDryRun) return {};
   const size = fileBytes !== undefined && { fileBytes };
-  const content = code === undefined ? null : { ...code, files, ...size, ...(tree && { tree }) };
-  const command = { kind: "setDataSet", at: context.now(), requestId, name, content, by: by.name } as const;
-  await resultOf(storeOf(context).propose({ ...command, ...(workspace !== undefined && { workspace }) }));
+  await set(code === undefined ? null : { ...code, files, ...size, ...(tree && { tree }) });
   return {};
 }
 
@@ -77,7 +93,7 @@ export async function listDataSets(
 /** The workspace of the data set that the request means; undefined for a shared one. */
 function chooseWorkspace(
   view: StateView,
-  { name, content, workspace }: SetDataSetRequest__Output,
+  { name, content, from, workspace }: SetDataSetRequest__Output,
   user: Principal,
 ): string | undefined {
   if (workspace) {
@@ -86,7 +102,9 @@ function chooseWorkspace(
   }
   const own = user.workspace;
   if (own === undefined) return undefined;
-  return content && view.mesh?.userIsolation === true ? own : findDataSet(view.mesh, name, own)?.workspace;
+  return (content ?? from) && view.mesh?.userIsolation === true
+    ? own
+    : findDataSet(view.mesh, name, own)?.workspace;
 }
 
 /** Throws a CallError if there is no such data set, or if the user may not remove it. */

@@ -8,6 +8,7 @@ import { describeSource, withPinnedSource } from "../../../model/data/data-set.t
 import { findHolder, findPersonalSecret } from "../../../model/secrets/personal.ts";
 import { HUB_TOKEN } from "../../../model/secrets/secret.ts";
 import { KEPT_OWNER, seal, unsealInMesh } from "../../security/sealing.ts";
+import { pinJobFolder } from "../data/pin-job-folder.ts";
 
 /** What a request says about its sources. */
 export interface SourceRequest {
@@ -42,7 +43,9 @@ export class SourcePinner {
     const pinned: JobData[] = [];
     for (const one of sources) {
       const name = JSON.stringify([describeSource(one), spec.pool, spec.workspace, login]);
-      pinned.push(await this.#pinned.getOrInsertComputed(name, () => this.#pinSource(one, spec, login)));
+      pinned.push(
+        await this.#pinned.getOrInsertComputed(name, () => this.#pinSource(one, spec, requestId, login)),
+      );
     }
     const data = (spec.data ?? []).map((one) => withPinnedSource(one, pinned));
     if (login?.token === undefined) return { ...spec, data };
@@ -50,10 +53,21 @@ export class SourcePinner {
     return { ...spec, data, hubToken: { sealed } };
   }
 
-  #pinSource(one: JobData, spec: JobSpec, login: HubLogin | undefined): Promise<JobData> {
+  async #pinSource(
+    one: JobData,
+    spec: JobSpec,
+    requestId: string,
+    login: HubLogin | undefined,
+  ): Promise<JobData> {
     if (login !== undefined && one.from?.startsWith(HUB_SCHEME))
       return pinHubSource(this.#context, one, spec, login);
-    return Promise.resolve(one);
+    if (one.content !== undefined) return one;
+    const { content, origin } = await pinJobFolder(
+      this.#context,
+      { from: one.from ?? "", requestId },
+      this.#user,
+    );
+    return { ...one, content, origin, isPrivate: true };
   }
 
   /** A secret of the whole mesh is nobody's own token. */

@@ -17,7 +17,7 @@ import { checkRequestId, freshStore, resultOf, storeOf, type ApiContext } from "
 import { Admitter } from "./admit.ts";
 import { sampleTrials, unwrap } from "./change-job.ts";
 import { ExportCheck } from "./export-check.ts";
-import { findAny } from "./job-calls.ts";
+import { findAny } from "./find-job.ts";
 import { mayGetUploads, mayHoldSecrets } from "./job-reader.ts";
 import { withSecrets } from "./job-secrets.ts";
 

@@ -12,7 +12,7 @@ import { matchNames } from "../../../model/job/selection/job-word.ts";
 import { withIdleTime, type Goodput } from "../../../model/metrics/goodput.ts";
 import { parseCheckpointRecord } from "../../../model/schemas.ts";
 import { lastMemberId, memberId, type JobArray } from "../../../model/job/job-array.ts";
-import { isLive, type SpecSummary, type JobState, type JobSummary } from "../../../model/job/job.ts";
+import { isLive, type SpecSummary, type JobSummary } from "../../../model/job/job.ts";
 import type { CancelJobReply } from "../../../proto/gen/gpumesh/v1/CancelJobReply.ts";
 import type { CancelJobRequest__Output } from "../../../proto/gen/gpumesh/v1/CancelJobRequest.ts";
 import type { GetJobRequest__Output } from "../../../proto/gen/gpumesh/v1/GetJobRequest.ts";
@@ -31,7 +31,6 @@ import { CallError } from "../../mesh/call-error.ts";
 import { remarkOnLoss } from "../middleware/ownership.ts";
 import { idleJobs } from "./idle-jobs.ts";
 import { withActivity } from "./job-activity.ts";
-import { stateOfArray } from "../../../state/array-outcome.ts";
 import { presentArray, presentFolded } from "./present-array.ts";
 import { presentJob } from "./present-job.ts";
 import { presentWarnings } from "./present-warnings.ts";
@@ -42,13 +41,12 @@ import { isSidecar, nameComponent } from "../../../model/job/components.ts";
 import { presentComponents } from "./present-components.ts";
 import { awaitsDownload } from "../../../model/data/hub.ts";
 import { withDownloadStatus } from "./present-prefetch.ts";
+import { TURN_MS_MAX, findAny, findArray, stateOf, isListedAlone } from "./find-job.ts";
 
 type StateView = ReturnType<Store["view"]>;
 
 const JOBS_LISTED_MAX = 1_000;
 const NAME_PATTERNS_MAX = 100;
-/** After so long the list lets the daemon's other work have a turn. */
-export const TURN_MS_MAX = 5;
 /**
  * The limit for the listed jobs as JSON, which is longer than their gRPC message. It is well below the mesh's
  * `messageBytesMax`.
@@ -225,17 +223,6 @@ export function lastsUntil(view: StateView, one: JobSummary | JobArray, time: nu
     .some((task) => task !== undefined && lastsUntil(view, task, time));
 }
 
-/** The job or the array with this number. Throws a CallError if there is neither. */
-export function findAny(store: Store, id: number): JobSummary | JobArray {
-  const view = store.view();
-  const found = view.job(jobId(id)) ?? view.array(jobId(id));
-  if (found !== undefined) return found;
-  if (view.sweeps.has(jobId(id)))
-    throw new CallError(status.NOT_FOUND, `${id} is a sweep, not a job: gpumesh sweep show ${id}`);
-  const range = view.newestJob === 0 ? "no job was submitted yet" : `the newest is ${view.newestJob}`;
-  throw new CallError(status.NOT_FOUND, `there is no job ${id}; ${range}`);
-}
-
 export function presentAny(
   view: StateView,
   found: JobSummary | JobArray,
@@ -277,10 +264,6 @@ function withIdleness(job: Job, record: JobSummary, stillSince: number | undefin
   };
 }
 
-export function stateOf(view: StateView, found: JobSummary | JobArray): JobState["kind"] {
-  return "together" in found ? stateOfArray(view, found) : found.state.kind;
-}
-
 /**
  * How a list is ordered: by job number, or by index for trials, because a trial's newest job may change between pages.
  */
@@ -312,11 +295,6 @@ function rangeOf(view: StateView, { arrayId, sweepId, fold }: ListJobsRequest__O
   return { placesBelow: (limit) => view.jobNumbers(limit), at };
 }
 
-/** An array stands for its tasks, and a job for its sidecars. */
-export function isListedAlone(one: JobSummary | JobArray): boolean {
-  return one.spec.member === undefined && !isSidecar(one);
-}
-
 /** The numbers of the tasks that have a record of their own, the highest first. */
 function* recordedTasks(view: StateView, array: JobArray, below = Infinity): Generator<JobId> {
   for (const id of view.jobNumbers(Math.min(below, lastMemberId(array) + 1))) {
@@ -329,10 +307,4 @@ function countDown(highest: number, lowest: number): ListRange["placesBelow"] {
   return function* (limit) {
     for (let place = Math.min(highest, limit - 1); place >= lowest; place--) yield place;
   };
-}
-
-export function findArray(view: StateView, id: number): JobArray {
-  const array = view.array(jobId(id));
-  if (array === undefined) throw new CallError(status.NOT_FOUND, `job ${id} is not a job array`);
-  return array;
 }

@@ -110,6 +110,7 @@ export async function loadMaskedValues(store: Store, id: number): Promise<Masked
     // Another user's files have come without that user's secrets.
     for (const input of inputsFrom)
       if (findJobOrTask(store.view(), input)?.submittedBy === job.submittedBy) ids.add(input);
+    for (const source of listSecretOrigins(job.spec)) ids.add(jobId(source));
     if (next !== whole) continue;
     // One task or trial stands for all, whose secrets it has.
     const sources = listSources(store.view(), job)
@@ -126,6 +127,11 @@ export async function loadMaskedValues(store: Store, id: number): Promise<Masked
 /** Whether the job's files may hold secrets: its own, or those of a job whose files it has got. */
 export async function mayHoldSecrets(store: Store, id: number, spec: JobSpec): Promise<boolean> {
   return mayHaveMaskedValues(spec) || groupValues(await loadMaskedValues(store, id)).all.length > 0;
+}
+
+/** The jobs of the same user whose folders this one reads, with any secrets in them. */
+export function listSecretOrigins({ data = [] }: JobSpec): readonly number[] {
+  return data.flatMap(({ origin }) => (origin?.hasSecrets ? origin.job : []));
 }
 
 /** The first task stands for its array, whose secrets it has. */

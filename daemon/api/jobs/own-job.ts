@@ -8,7 +8,8 @@ import { activeAttempt, type Attempt, type JobRecord } from "../../../model/job/
 import type { StateView } from "../../../state/state-view.ts";
 import { freshStore, resultOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
-import { findAny, presentAny } from "./job-calls.ts";
+import { findAny } from "./find-job.ts";
+import { presentAny } from "./job-calls.ts";
 
 /** Acts as the job's submitter, for a node of its present attempt. */
 export async function serveOwnJob(

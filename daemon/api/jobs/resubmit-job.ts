@@ -39,7 +39,7 @@ import { authorityKeyOf, checkRequestId, freshStore, type ApiContext } from "../
 import { checkMayResume } from "./resume-from.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { Admitter, loadInputs, loadResumed } from "./admit.ts";
-import { findAny } from "./job-calls.ts";
+import { findAny } from "./find-job.ts";
 import { inTurns } from "./in-turns.ts";
 import { sealVariables } from "./job-secrets.ts";
 import { checkFailureLimit, checkTakesItems } from "./map-items.ts";
@@ -56,6 +56,7 @@ import { noteSameSetups } from "./same-setups.ts";
 import { findAddedExport } from "../../../model/job/export.ts";
 import { SourcePinner } from "./data-sources.ts";
 import { openHubToken } from "../../orders/open-secrets.ts";
+import { listSecretOrigins } from "./job-reader.ts";
 
 /** Merging into a list takes quadratic time. */
 const SETTINGS_LENGTH_MAX = 32_768;
@@ -346,6 +347,8 @@ function toArray(view: StateView, array: JobArray, tasks: readonly JobSummary[])
 function whyPrivate(store: Store, { spec, submittedBy }: Earlier, user: Principal): string | null {
   if (submittedBy === user.name) return null;
   if (hasOwnSecrets(spec)) return `has secrets of ${submittedBy}`;
+  const [origin] = listSecretOrigins(spec);
+  if (origin !== undefined) return `reads files of job ${origin}, which may hold secrets of ${submittedBy}`;
   const restricted = spec.data?.find(({ hub, isPrivate }) => hub && isPrivate);
   if (restricted !== undefined) return `reads ${restricted.from} with the token of ${submittedBy}`;
   if (listComponents(spec).some((one) => one.uploadedEnvironment !== undefined))

@@ -16,7 +16,7 @@ import { whyNeverPreempted } from "../../../state/protection.ts";
 import { awaitsMark, isTestedAtMark, whyNotTested } from "../../../state/resume-test.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { checkRequestId, freshStore, resultOf, settled, storeOf, type ApiContext } from "../api-context.ts";
-import { findAny } from "./job-calls.ts";
+import { findAny } from "./find-job.ts";
 
 export async function planResumeTest(
   context: ApiContext,

@@ -20,7 +20,7 @@ import type { StateView } from "../../../state/state-view.ts";
 import { isOver } from "../../../state/sweep-outcome.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { freshStore, type ApiContext, type Cancellable } from "../api-context.ts";
-import { findArray, stateOf, TURN_MS_MAX, isListedAlone } from "./job-calls.ts";
+import { findArray, stateOf, TURN_MS_MAX, isListedAlone } from "./find-job.ts";
 import { isSidecar } from "../../../model/job/components.ts";
 import { listRecords } from "../../../state/components.ts";
 

@@ -136,7 +136,8 @@ export async function validateJob(
   request: SubmitJobRequest__Output,
   user: Principal,
 ): Promise<Verdict> {
-  const [job] = linkJobs([await parse(context, request, user)]);
+  const sources = new SourcePinner({ ...context, isDryRun: true }, user);
+  const [job] = linkJobs([await parse(context, request, user, {}, sources)]);
   if (job === undefined) throw new Error("linking returned no result for a job");
   if (job.kind === "faults") return job;
   const submitter: Principal = user.role === "reader" ? { ...user, role: "contributor" } : user;

@@ -7,7 +7,8 @@ import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import type { ApiContext } from "../api-context.ts";
 import { freshStore } from "../api-context.ts";
 import { callErrorOf, CallError } from "../../mesh/call-error.ts";
-import { findAny, presentAny, stateOf } from "./job-calls.ts";
+import { findAny, stateOf } from "./find-job.ts";
+import { presentAny } from "./job-calls.ts";
 
 /**
  * Sends the job at once and after each change, until the job ends or this daemon no longer leads. A slow reader misses

@@ -118,7 +118,10 @@ export async function measureResults(stream: TransferStream): Promise<number> {
   return bytes;
 }
 
-async function* listFiles(stream: TransferStream): AsyncGenerator<FoundFile, void> {
+/** A tree lists the digests of its large files too. */
+export async function* listFiles(
+  stream: Pick<TransferStream, "request">,
+): AsyncGenerator<FoundFile & Partial<Pick<FileEntry, "blocks">>, void> {
   for (let page; (page = await stream.request({ verb: "list" })).length > 0;)
     yield* JSON.parse(page.toString()) as FoundFile[];
 }
@@ -130,7 +133,7 @@ function toSkippedEntry({ path, mode, size, changedAtMs: mtimeMs }: FoundFile): 
 }
 
 /** Empty if the source has none. */
-async function fetchManifest(stream: TransferStream): Promise<Manifest> {
+export async function fetchManifest(stream: Pick<TransferStream, "request">): Promise<Manifest> {
   const blocks: Buffer[] = [];
   for (let block; (block = await stream.request({ verb: "manifest" })).length > 0;)
     blocks.push(Buffer.from(block));

@@ -31,10 +31,11 @@ import { checkOutTree, type CheckOut } from "./check-out-tree.ts";
 import { copyResults, measureResults, type Copy } from "./copy-results.ts";
 import { fetchTree, followSnapshot, type Fetch } from "./fetch-tree.ts";
 import { fillFiles, type Fill } from "./fill-files.ts";
-import { Grants, type GrantedTransfer, type Service } from "./grants.ts";
+import { Grants, type GrantedTransfer } from "./grants.ts";
 import { serveResults } from "./serve-results.ts";
-import { serveBlocks, Upload, type UploadedRoot } from "./tree-services.ts";
+import { serveBlocks, serveTreeFiles, Upload, type UploadedRoot } from "./tree-services.ts";
 import type { HubDownload } from "../trees/hub-download.ts";
+import { copyJobFolder, type GrantedPart, type WantedFolder } from "./copy-job-folder.ts";
 
 const PIECE_BYTES = 262_144;
 
@@ -63,6 +64,9 @@ export interface Pull extends WrittenTree, Network {
   readonly lane: Lane;
 }
 
+type FolderOrder = WrittenTree & Network & WantedFolder & { readonly parts: readonly GrantedPart[] };
+
+const folderSizes = new Map<string, Promise<number>>();
 let endUnpack: Awaited<ReturnType<typeof beginUnpack>> = null;
 const grants = new Grants();
 const arriving = new Set<TreeName>();
@@ -85,10 +89,7 @@ export const calls = {
   },
 
   offerTreeFiles: (input: TreeView & GrantedTransfer, context: CallContext) => {
-    const files = openFiles(input);
-    const service: Service = (request) =>
-      request.verb === "read" ? files.read(request.path, request.offset, request.length).data : undefined;
-    return grants.offer(input, service, context);
+    return grants.offer(input, serveTreeFiles(openFiles(input)), context);
   },
 
   offerResults: async (input: Results & GrantedTransfer, context: CallContext) => {
@@ -158,6 +159,21 @@ export const calls = {
     const stream = dial(input.source, input, signal);
     return copyResults(stream, input, onBytes).finally(() => stream.close());
   },
+
+  copyJobFolder: async (input: FolderOrder, { signal, onBytes }: CallContext) => {
+    const size = Promise.withResolvers<number>();
+    folderSizes.set(input.name, size.promise);
+    using stack = new DisposableStack();
+    stack.defer(() => (size.resolve(0), void folderSizes.delete(input.name)));
+    const parts = input.parts.map(({ source, ...part }) => ({
+      ...part,
+      stream: stack.adopt(dial(source, input, signal), (stream) => stream.close()),
+    }));
+    return await copyJobFolder(createTree(input), parts, input, { onSize: size.resolve, onBytes });
+  },
+
+  /** The size of the folder that the call before it copies into this tree, once that is listed. */
+  measureJobFolder: (name: string): Promise<number> => folderSizes.get(name) ?? Promise.resolve(0),
 
   measure: (input: Network & { readonly source: Grant }, { signal }: CallContext) => {
     const stream = dial(input.source, input, signal);

@@ -40,6 +40,7 @@ import type { Damage, Repair } from "../results/check-results.ts";
 import type { calls, Network, Pull } from "./transfer-worker.ts";
 import type { UploadedRoot } from "./tree-services.ts";
 import type { HubDownload, HubOutcome } from "../trees/hub-download.ts";
+import type { FolderCopy, GrantedPart, WantedFolder } from "./copy-job-folder.ts";
 
 const GRANT_MS_MAX = 15_000;
 const LABEL_FILE = "label.json";
@@ -176,6 +177,37 @@ export class Transfers {
     await this.#using(name, this.fetch({ id: outcome.id, from: [] }, { signal: progress.signal }));
     await this.discard([name]);
     return outcome;
+  }
+
+  /**
+   * Stores a folder of a job as a tree. An interrupted try leaves its blocks to the next one.
+   *
+   * @param askForParts is called for each try
+   */
+  async copyJobFolder(
+    askForParts: () => Promise<readonly GrantedPart[]>,
+    wanted: WantedFolder,
+    progress: Progress & { readonly onSize: (bytes: number) => void },
+  ): Promise<FolderCopy> {
+    const name = UPLOAD_PREFIX + randomBytes(8).toString("hex");
+    const tree = { store: this.store, name, freeBytesMin: this.#options.measureFreeBytesMin() };
+    const copying = resume(this.#countIncoming(progress), async (context) => {
+      const order = { ...wanted, ...tree, ...this.network(), parts: await askForParts() };
+      const [copy] = await Promise.all([
+        this.#worker.call("copyJobFolder", order, context),
+        this.#worker.call("measureJobFolder", name).then(progress.onSize),
+      ]);
+      return copy;
+    });
+    try {
+      const copy = await this.#using(name, copying);
+      if (copy.kind === "stored")
+        await this.#using(name, this.fetch({ id: copy.id, from: [] }, { signal: progress.signal }));
+      return copy;
+    } finally {
+      // A new leader orders the copy again, and finds these blocks.
+      if (!progress.signal.aborted) await this.discard([name]);
+    }
   }
 
   /** Reports how many bytes of a tree other nodes have fetched, until the work ends. */
@@ -493,10 +525,7 @@ export class Transfers {
   }
 }
 
-function resume(
-  { signal, onBytes }: Progress,
-  transfer: (context: Progress) => Promise<void>,
-): Promise<void> {
+function resume<T>({ signal, onBytes }: Progress, transfer: (context: Progress) => Promise<T>): Promise<T> {
   return resuming((moved) => transfer({ signal, onBytes: (bytes) => (moved(), onBytes?.(bytes)) }));
 }
 

@@ -12,6 +12,7 @@ import { DamagedBlock, StoredTree } from "../trees/block-store.ts";
 import { Journal } from "../trees/journal.ts";
 import { PlacedBlocks, PlannedFolder } from "../trees/placed-blocks.ts";
 import type { Service } from "./grants.ts";
+import type { TreeFiles } from "../trees/tree-files.ts";
 
 /** The nodes of a gang begin to fetch within about this time of each other. */
 const GANG_SPREAD_MS = 3_000;
@@ -37,6 +38,17 @@ export function serveBlocks(tree: StoredTree, isArriving: () => boolean): Servic
     if (block?.length) return block;
     const source = own.has(digest) ? own : placed;
     return (await source.read(digest)) ?? NO_DATA;
+  };
+}
+
+/** Lists and reads a tree's files as `serveResults` does those of a job's folders. */
+export function serveTreeFiles(files: TreeFiles): Service {
+  let page = 0;
+  return (request) => {
+    if (request.verb === "read") return files.read(request.path, request.offset, request.length).data;
+    if (request.verb !== "list") return request.verb === "manifest" ? NO_DATA : undefined;
+    const listed = files.listStored(page++);
+    return listed.length === 0 ? NO_DATA : Buffer.from(JSON.stringify(listed));
   };
 }
 

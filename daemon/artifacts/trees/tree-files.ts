@@ -1,7 +1,8 @@
 import { releaseBuffer, takeBuffer } from "../../../transfer/buffers.ts";
-import { BLOCK_BYTES, shownPath, type Entry } from "../../../transfer/manifest.ts";
+import { BLOCK_BYTES, shownPath, type Entry, type FileEntry } from "../../../transfer/manifest.ts";
 import type { FoundFile } from "../results/find-files.ts";
 import { StoredTree } from "./block-store.ts";
+import { SHARED_BYTES_MAX } from "../../../transfer/block-cutter.ts";
 
 const FILES_A_PAGE = 1_000;
 /** Neighbouring small files are in the blocks of several snapshots. */
@@ -39,11 +40,29 @@ export class TreeFiles {
 
   /** Files and links as users see them; none after the last page. */
   list(page: number): FoundFile[] {
+    return this.listStored(page).map(({ path, size, changedAtMs, link, mode }) => ({
+      path: shownPath(path),
+      size,
+      changedAtMs,
+      link: shownPath(link),
+      mode,
+    }));
+  }
+
+  /** The same with paths as in a manifest, and with the digests of each file that shares no block. */
+  listStored(page: number): (FoundFile & Partial<Pick<FileEntry, "blocks">>)[] {
     return this.#inOrder.slice(page * FILES_A_PAGE, (page + 1) * FILES_A_PAGE).map((entry) => {
-      const path = shownPath(entry.path);
-      return entry.kind === "link"
-        ? { path, size: 0, changedAtMs: 0, link: shownPath(entry.target), mode: 0 }
-        : { path, size: entry.size, changedAtMs: Math.floor(entry.mtimeMs), link: "", mode: entry.mode };
+      if (entry.kind === "link")
+        return { path: entry.path, size: 0, changedAtMs: 0, link: entry.target, mode: 0 };
+      const { path, size, mtimeMs, mode, blocks } = entry;
+      return {
+        path,
+        size,
+        changedAtMs: Math.floor(mtimeMs),
+        link: "",
+        mode,
+        ...(size > SHARED_BYTES_MAX && { blocks }),
+      };
     });
   }
 

@@ -5,6 +5,7 @@ import { isKnownLog, mayBeSave } from "../../../transfer/save-names.ts";
  * directory are below `.gpumesh-workdir-N`. So a tree does not depend on the directory's name, and no two nodes' copies are merged.
  */
 
+export const BESIDE_PREFIX = ".gpumesh-workdir-";
 const PREFIX = /^\.gpumesh-workdir-(\d+)(?:\/|$)/;
 
 /** Many programs write theirs into a new folder at each start. */
@@ -12,7 +13,7 @@ const SETTINGS =
   /(?:^|\/)(?!best)[^/]*(?:args|config[a-z_]*|params|hyp|cfg|conf|opts?|options|settings|cmd|command)\.(?:json|ya?ml|toml|ini|cfg|txt|py|gin)$/;
 
 export function nameBesideFolder(node: number): string {
-  return `.gpumesh-workdir-${node}`;
+  return `${BESIDE_PREFIX}${node}`;
 }
 
 /** Takes a path as in a checkpoint's manifest, as the functions below do. */

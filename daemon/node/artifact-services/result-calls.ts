@@ -27,6 +27,7 @@ import { hasRebootMark } from "../../artifacts/results/reboot-mark.ts";
 import type { Manifests } from "../../artifacts/results/manifests.ts";
 import { HeldResults } from "./held-results.ts";
 import type { NodeStorage } from "./open-storage.ts";
+import { jobFolderCall } from "./job-folder-call.ts";
 
 /** The leader hears of an attempt's end before its folder is cleaned up. */
 const CLEAN_UP_MS_MAX = 30_000;
@@ -99,6 +100,7 @@ export function holderCalls(options: HolderOptions) {
           yield piece;
         }
       }),
+    ...jobFolderCall(options),
     LocateFiles: unary((call) => locateOnLeader(context, call.request.jobId)),
     GetMaskedValues: unary(async ({ request }) => {
       const view = (await freshStore(context)).view();

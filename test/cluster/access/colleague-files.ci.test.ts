@@ -53,6 +53,16 @@ it("a colleague's files are inputs only if none holds a credential", async () =>
   await expect(read("bob", leaking)).rejects.toThrow(`out/args of job ${leaking} holds a secret`);
   expect(await read("bob", clean)).toBe("weights");
   expect(await read("ann", leaking)).toBe(VALUE);
+  const readFolder = `${RUN} --data job://${leaking}/out:in -- cat in/args`;
+  await expect(type("bob", "read", readFolder)).rejects.toThrow(
+    "holds a secret, and only ann gets that file",
+  );
+  await expect(type("ann", ".", `gpumesh data put args --from-job ${leaking} out`)).rejects.toThrow(
+    "holds a secret",
+  );
+  const reader = await finish("read", readFolder.replace(RUN, `${RUN} -d`));
+  expect(await type("bob", ".", `gpumesh job logs ${reader}`)).toBe("*".repeat(VALUE.length));
+  await expect(type("bob", ".", `gpumesh job rerun ${reader}`)).rejects.toThrow("may hold secrets of ann");
   const follower = await finish("read", `${RUN} -d --inputs-from ${leaking} -- cat out/args`);
   expect(await type("bob", ".", `gpumesh job logs ${follower}`)).toBe("*".repeat(VALUE.length));
   await expect(type("bob", "read", `${RUN} --resume-from ${leaking} -- true`)).rejects.toThrow(
@@ -66,7 +76,10 @@ it("an uploaded file stays private when the job changes only its mode", async ()
   const job = await finish("chmod", `${upload}; ${RUN} -d --checkpoint . -- '${command}'`);
   const show = "find . -name edited -o -name key -o -name replaced | sort | xargs cat";
   const ways = ["", "--checkpoint"].map((how) => `gpumesh job files get ${job} ${how} >&2; ${show}`);
-  for (const [nth, line] of [...ways, `${RUN} --inputs-from ${job} -- '${show}'`].entries()) {
+  const readers = [`--inputs-from ${job}`, `--data job://${job}:in`].map(
+    (how) => `${RUN} ${how} -- '${show}'`,
+  );
+  for (const [nth, line] of [...ways, ...readers].entries()) {
     expect(await type("bob", `got${nth}`, line), line).toBe("new\nnewer");
     expect(await type("ann", `got${nth}`, line), line).toBe(`new\n${VALUE}\nnewer`);
   }

@@ -6,6 +6,7 @@ import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { TestMesh } from "../../harness/test-mesh.ts";
 import { cliProgram } from "../../../package/programs.fixture.ts";
+import { testEvaluationLoop } from "./job-folders-suite.ts";
 
 const isRoot = process.getuid?.() === 0;
 const oneSlot = { slotsPerNode: 1, wholeNodes: false } as const;
@@ -147,6 +148,8 @@ it("single files are data sets too, also behind a link and in each trial of a sw
   const sweep = await gpumesh(...run, "--param", "w=t,k", "grep {w} tokens.bin");
   expect(sweep.stderr).toContain("tokens.bin as a data set (1 file, 7 bytes): the mesh has it already");
 });
+
+testEvaluationLoop(() => mesh);
 
 it("a key is refused as a data file", async () => {
   mkdirSync(join(project, ".ssh"));

@@ -19,8 +19,14 @@ import { LOAD_MS_MAX } from "../../../state/checkpoints.ts";
 import { TREE_FILES_MAX } from "../../../transfer/manifest.ts";
 import { days, gibibytes, itStates, minutes, percent, seconds } from "./stated.ts";
 import { QUIET_BEFORE_SIGTERM_MS } from "../../../daemon/checkpoints/last-save.ts";
+import { HELD_SAVES_MAX, HOLD_MS } from "../../../state/numbered-saves.ts";
 
 itStates("docs/jobs/checkpoints.md", [`kept for ${days(RETENTION_MS)} after the job has succeeded`]);
+
+itStates("docs/jobs/data.md", [`for at least ${minutes(HOLD_MS)}`]);
+itStates("docs/reference/data.md", [
+  `for at least ${minutes(HOLD_MS)}, but only the newest ${HELD_SAVES_MAX} of them`,
+]);
 
 itStates("docs/reference/checkpoints.md", [
   `(unchanged) for ${seconds(QUIET_MS)}`,

@@ -2,6 +2,8 @@
 
 import type * as grpc from '@grpc/grpc-js'
 import type { MethodDefinition } from '@grpc/proto-loader'
+import type { AwaitCheckpointReply as _gpumesh_v1_AwaitCheckpointReply, AwaitCheckpointReply__Output as _gpumesh_v1_AwaitCheckpointReply__Output } from '../../gpumesh/v1/AwaitCheckpointReply.ts';
+import type { AwaitCheckpointRequest as _gpumesh_v1_AwaitCheckpointRequest, AwaitCheckpointRequest__Output as _gpumesh_v1_AwaitCheckpointRequest__Output } from '../../gpumesh/v1/AwaitCheckpointRequest.ts';
 import type { BackupPiece as _gpumesh_v1_BackupPiece, BackupPiece__Output as _gpumesh_v1_BackupPiece__Output } from '../../gpumesh/v1/BackupPiece.ts';
 import type { BackupSchedule as _gpumesh_v1_BackupSchedule, BackupSchedule__Output as _gpumesh_v1_BackupSchedule__Output } from '../../gpumesh/v1/BackupSchedule.ts';
 import type { BeginCaRotationRequest as _gpumesh_v1_BeginCaRotationRequest, BeginCaRotationRequest__Output as _gpumesh_v1_BeginCaRotationRequest__Output } from '../../gpumesh/v1/BeginCaRotationRequest.ts';
@@ -185,6 +187,21 @@ import type { UsedContentsRequest as _gpumesh_v1_UsedContentsRequest, UsedConten
 import type { WatchMeshRequest as _gpumesh_v1_WatchMeshRequest, WatchMeshRequest__Output as _gpumesh_v1_WatchMeshRequest__Output } from '../../gpumesh/v1/WatchMeshRequest.ts';
 
 export interface ApiClient extends grpc.Client {
+  /**
+   * Names a job's next declared save, and has the job keep it and the later ones for some minutes.
+   */
+  AwaitCheckpoint(argument: _gpumesh_v1_AwaitCheckpointRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_AwaitCheckpointReply__Output>): grpc.ClientUnaryCall;
+  AwaitCheckpoint(argument: _gpumesh_v1_AwaitCheckpointRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_AwaitCheckpointReply__Output>): grpc.ClientUnaryCall;
+  AwaitCheckpoint(argument: _gpumesh_v1_AwaitCheckpointRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_AwaitCheckpointReply__Output>): grpc.ClientUnaryCall;
+  AwaitCheckpoint(argument: _gpumesh_v1_AwaitCheckpointRequest, callback: grpc.requestCallback<_gpumesh_v1_AwaitCheckpointReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Names a job's next declared save, and has the job keep it and the later ones for some minutes.
+   */
+  awaitCheckpoint(argument: _gpumesh_v1_AwaitCheckpointRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_AwaitCheckpointReply__Output>): grpc.ClientUnaryCall;
+  awaitCheckpoint(argument: _gpumesh_v1_AwaitCheckpointRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_AwaitCheckpointReply__Output>): grpc.ClientUnaryCall;
+  awaitCheckpoint(argument: _gpumesh_v1_AwaitCheckpointRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_AwaitCheckpointReply__Output>): grpc.ClientUnaryCall;
+  awaitCheckpoint(argument: _gpumesh_v1_AwaitCheckpointRequest, callback: grpc.requestCallback<_gpumesh_v1_AwaitCheckpointReply__Output>): grpc.ClientUnaryCall;
+  
   /**
    * Makes a new CA key, which is trusted beside the old one. Refused while a voter is down. Safe to repeat.
    */
@@ -1743,6 +1760,11 @@ export interface ApiClient extends grpc.Client {
 
 export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   /**
+   * Names a job's next declared save, and has the job keep it and the later ones for some minutes.
+   */
+  AwaitCheckpoint: grpc.handleUnaryCall<_gpumesh_v1_AwaitCheckpointRequest__Output, _gpumesh_v1_AwaitCheckpointReply>;
+  
+  /**
    * Makes a new CA key, which is trusted beside the old one. Refused while a voter is down. Safe to repeat.
    */
   BeginCaRotation: grpc.handleUnaryCall<_gpumesh_v1_BeginCaRotationRequest__Output, _gpumesh_v1_CaRotation>;
@@ -2286,6 +2308,7 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
 }
 
 export interface ApiDefinition extends grpc.ServiceDefinition {
+  AwaitCheckpoint: MethodDefinition<_gpumesh_v1_AwaitCheckpointRequest, _gpumesh_v1_AwaitCheckpointReply, _gpumesh_v1_AwaitCheckpointRequest__Output, _gpumesh_v1_AwaitCheckpointReply__Output>
   BeginCaRotation: MethodDefinition<_gpumesh_v1_BeginCaRotationRequest, _gpumesh_v1_CaRotation, _gpumesh_v1_BeginCaRotationRequest__Output, _gpumesh_v1_CaRotation__Output>
   CancelJob: MethodDefinition<_gpumesh_v1_CancelJobRequest, _gpumesh_v1_CancelJobReply, _gpumesh_v1_CancelJobRequest__Output, _gpumesh_v1_CancelJobReply__Output>
   ChangeJob: MethodDefinition<_gpumesh_v1_ChangeJobRequest, _gpumesh_v1_ChangeJobReply, _gpumesh_v1_ChangeJobRequest__Output, _gpumesh_v1_ChangeJobReply__Output>

@@ -13,6 +13,8 @@ import type { CertifyPortRequest as _gpumesh_v1_CertifyPortRequest, CertifyPortR
 import type { Content as _gpumesh_v1_Content, Content__Output as _gpumesh_v1_Content__Output } from '../../gpumesh/v1/Content.ts';
 import type { ContentPiece as _gpumesh_v1_ContentPiece, ContentPiece__Output as _gpumesh_v1_ContentPiece__Output } from '../../gpumesh/v1/ContentPiece.ts';
 import type { ControlOwnJobRequest as _gpumesh_v1_ControlOwnJobRequest, ControlOwnJobRequest__Output as _gpumesh_v1_ControlOwnJobRequest__Output } from '../../gpumesh/v1/ControlOwnJobRequest.ts';
+import type { CopyJobFolderReply as _gpumesh_v1_CopyJobFolderReply, CopyJobFolderReply__Output as _gpumesh_v1_CopyJobFolderReply__Output } from '../../gpumesh/v1/CopyJobFolderReply.ts';
+import type { CopyJobFolderRequest as _gpumesh_v1_CopyJobFolderRequest, CopyJobFolderRequest__Output as _gpumesh_v1_CopyJobFolderRequest__Output } from '../../gpumesh/v1/CopyJobFolderRequest.ts';
 import type { CopyLogsReply as _gpumesh_v1_CopyLogsReply, CopyLogsReply__Output as _gpumesh_v1_CopyLogsReply__Output } from '../../gpumesh/v1/CopyLogsReply.ts';
 import type { CopyLogsRequest as _gpumesh_v1_CopyLogsRequest, CopyLogsRequest__Output as _gpumesh_v1_CopyLogsRequest__Output } from '../../gpumesh/v1/CopyLogsRequest.ts';
 import type { CopyResultsRequest as _gpumesh_v1_CopyResultsRequest, CopyResultsRequest__Output as _gpumesh_v1_CopyResultsRequest__Output } from '../../gpumesh/v1/CopyResultsRequest.ts';
@@ -189,6 +191,17 @@ export interface PeerClient extends grpc.Client {
   controlOwnJob(argument: _gpumesh_v1_ControlOwnJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_Job__Output>): grpc.ClientUnaryCall;
   controlOwnJob(argument: _gpumesh_v1_ControlOwnJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Job__Output>): grpc.ClientUnaryCall;
   controlOwnJob(argument: _gpumesh_v1_ControlOwnJobRequest, callback: grpc.requestCallback<_gpumesh_v1_Job__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * The called node stores a folder of a job as a tree, and has it replicated. INVALID_ARGUMENT says that no node could.
+   */
+  CopyJobFolder(argument: _gpumesh_v1_CopyJobFolderRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_CopyJobFolderReply__Output>;
+  CopyJobFolder(argument: _gpumesh_v1_CopyJobFolderRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_CopyJobFolderReply__Output>;
+  /**
+   * The called node stores a folder of a job as a tree, and has it replicated. INVALID_ARGUMENT says that no node could.
+   */
+  copyJobFolder(argument: _gpumesh_v1_CopyJobFolderRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_CopyJobFolderReply__Output>;
+  copyJobFolder(argument: _gpumesh_v1_CopyJobFolderRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_CopyJobFolderReply__Output>;
   
   /**
    * The same for all logs of one node, with AppendLogs.
@@ -831,6 +844,11 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
   ControlOwnJob: grpc.handleUnaryCall<_gpumesh_v1_ControlOwnJobRequest__Output, _gpumesh_v1_Job>;
   
   /**
+   * The called node stores a folder of a job as a tree, and has it replicated. INVALID_ARGUMENT says that no node could.
+   */
+  CopyJobFolder: grpc.handleServerStreamingCall<_gpumesh_v1_CopyJobFolderRequest__Output, _gpumesh_v1_CopyJobFolderReply>;
+  
+  /**
    * The same for all logs of one node, with AppendLogs.
    */
   CopyLogs: grpc.handleUnaryCall<_gpumesh_v1_CopyLogsRequest__Output, _gpumesh_v1_CopyLogsReply>;
@@ -1059,6 +1077,7 @@ export interface PeerDefinition extends grpc.ServiceDefinition {
   CertifyPort: MethodDefinition<_gpumesh_v1_CertifyPortRequest, _gpumesh_v1_CertifyPortReply, _gpumesh_v1_CertifyPortRequest__Output, _gpumesh_v1_CertifyPortReply__Output>
   ClearJobs: MethodDefinition<_gpumesh_v1_HeldJobsRequest, _gpumesh_v1_HeldJobsReply, _gpumesh_v1_HeldJobsRequest__Output, _gpumesh_v1_HeldJobsReply__Output>
   ControlOwnJob: MethodDefinition<_gpumesh_v1_ControlOwnJobRequest, _gpumesh_v1_Job, _gpumesh_v1_ControlOwnJobRequest__Output, _gpumesh_v1_Job__Output>
+  CopyJobFolder: MethodDefinition<_gpumesh_v1_CopyJobFolderRequest, _gpumesh_v1_CopyJobFolderReply, _gpumesh_v1_CopyJobFolderRequest__Output, _gpumesh_v1_CopyJobFolderReply__Output>
   CopyLogs: MethodDefinition<_gpumesh_v1_CopyLogsRequest, _gpumesh_v1_CopyLogsReply, _gpumesh_v1_CopyLogsRequest__Output, _gpumesh_v1_CopyLogsReply__Output>
   CopyResults: MethodDefinition<_gpumesh_v1_CopyResultsRequest, _gpumesh_v1_KeepResultsReply, _gpumesh_v1_CopyResultsRequest__Output, _gpumesh_v1_KeepResultsReply__Output>
   CountLeftovers: MethodDefinition<_gpumesh_v1_LeftoversRequest, _gpumesh_v1_Leftovers, _gpumesh_v1_LeftoversRequest__Output, _gpumesh_v1_Leftovers__Output>

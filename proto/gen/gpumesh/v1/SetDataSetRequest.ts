@@ -32,8 +32,14 @@ export interface SetDataSetRequest {
    * The workspace that it belongs to. Under user isolation the default is the caller's, if their role is for one.
    */
   'workspace'?: (string);
+  /**
+   * Instead of `content`: a folder of a job, such as `job://12/out/best`. While the nodes copy it, the call fails with an
+   * UNAVAILABLE that begins with `still copying`; repeat it. A submit with such a source does the same.
+   */
+  'from'?: (string);
   '_fileBytes'?: "fileBytes";
   '_workspace'?: "workspace";
+  '_from'?: "from";
 }
 
 export interface SetDataSetRequest__Output {
@@ -65,6 +71,12 @@ export interface SetDataSetRequest__Output {
    * The workspace that it belongs to. Under user isolation the default is the caller's, if their role is for one.
    */
   'workspace'?: (string);
+  /**
+   * Instead of `content`: a folder of a job, such as `job://12/out/best`. While the nodes copy it, the call fails with an
+   * UNAVAILABLE that begins with `still copying`; repeat it. A submit with such a source does the same.
+   */
+  'from'?: (string);
   '_fileBytes'?: "fileBytes";
   '_workspace'?: "workspace";
+  '_from'?: "from";
 }

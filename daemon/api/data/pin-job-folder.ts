@@ -1,0 +1,198 @@
+import { hash } from "node:crypto";
+import { status } from "@grpc/grpc-js";
+import {
+  formatJobSource,
+  JOB_SOURCE_FORM,
+  parseJobSource,
+  type JobSource,
+} from "../../../model/data/job-source.ts";
+import { defined } from "../../../model/defined.ts";
+import { jobId, nodeId } from "../../../model/ids.ts";
+import { formatJobNumber } from "../../../model/job/advised-commands.ts";
+import type { Code, JobData, JobRecord } from "../../../model/job/job.ts";
+import { namesOne, parseJobWord } from "../../../model/job/selection/job-word.ts";
+import { groupValues } from "../../../model/secrets/file-rule.ts";
+import type { Principal } from "../../../model/users/principal.ts";
+import type { CopyJobFolderReply__Output } from "../../../proto/gen/gpumesh/v1/CopyJobFolderReply.ts";
+import type { CopyJobFolderRequest } from "../../../proto/gen/gpumesh/v1/CopyJobFolderRequest.ts";
+import type { JobFolderPart } from "../../../proto/gen/gpumesh/v1/JobFolderPart.ts";
+import type { StateView } from "../../../state/state-view.ts";
+import { CallError, callErrorOf } from "../../mesh/call-error.ts";
+import { freshStore, storeOf, type ApiContext } from "../api-context.ts";
+import { loadMaskedValues, mayGetUploads } from "../jobs/job-reader.ts";
+import { relayFirst, sourceAt } from "../jobs/relay-first.ts";
+import { selectJobs } from "../jobs/selection-calls.ts";
+import { authorizeRequest } from "../middleware/workspace-scope.ts";
+import { FolderCopies, type CopyOrder } from "./folder-copies.ts";
+import { adviseRerun, loadSourceJob, locateJobFolder, type LocatedFolder } from "./locate-job-folder.ts";
+
+/** Stands for the copy in a call that only checks. */
+const NOT_COPIED: Code = { id: "0".repeat(64), bytes: 0, nodes: ["none"], tree: true };
+
+export interface PinnedFolder extends Required<Pick<JobData, "content" | "origin">> {
+  readonly files: number;
+  /** Names this version, such as `job://12@save3/out`. */
+  readonly source: string;
+}
+
+interface Wanted {
+  /** `job://…` */
+  readonly from: string;
+  readonly requestId: string;
+  /** Other users will read the copy, so it may hold no secret even of the caller's own job. */
+  readonly isShared?: true;
+}
+
+const copiesByDaemon = new WeakMap<ApiContext["peers"], FolderCopies<PinnedFolder>>();
+
+/**
+ * Has a node store a folder of a job as a tree, with the files that this user may read. A dry run copies nothing. Throws a
+ * CallError for a refusal, and as `FolderCopies.ask`.
+ */
+export async function pinJobFolder(
+  context: ApiContext,
+  wanted: Wanted,
+  user: Principal,
+): Promise<PinnedFolder> {
+  if (context.isDryRun) {
+    const { origin, title } = await orderCopy(context, wanted, user);
+    return { content: NOT_COPIED, origin, files: 0, source: title };
+  }
+  const copies = copiesByDaemon.getOrInsertComputed(context.peers, () => new FolderCopies());
+  return copies.ask(JSON.stringify([user.name, wanted]), () => orderCopy(context, wanted, user));
+}
+
+async function orderCopy(
+  context: ApiContext,
+  { from, isShared }: Wanted,
+  user: Principal,
+): Promise<CopyOrder<PinnedFolder> & Pick<PinnedFolder, "origin">> {
+  const source = parseJobSource(from);
+  if (source === undefined)
+    throw new CallError(status.INVALID_ARGUMENT, `${from} names no folder of a job: give ${JOB_SOURCE_FORM}`);
+  const job = await findReadableJob(context, source, user);
+  const store = storeOf(context);
+  const located = locateJobFolder(store.view(), job, source, context.now());
+  const isScreened = isShared ?? user.name !== job.submittedBy;
+  const values = await loadMaskedValues(store, job.id).catch((error: unknown) => {
+    if (isScreened) throw error;
+    return null;
+  });
+  const hasSecrets = !isScreened && (values === null || groupValues(values).all.length > 0);
+  const origin = {
+    job: job.id,
+    ...defined({ checkpoint: located.checkpoint }),
+    ...(hasSecrets && { hasSecrets }),
+  };
+  const writtenOnly = !mayGetUploads(user, job.submittedBy);
+  const request = {
+    parts: located.parts.map((part) => withWrittenOnly(part, writtenOnly)),
+    paths: [...located.paths],
+    ...(isScreened && values && { credentials: [...values.credentials], others: [...values.others] }),
+  };
+  const title = formatJobSource({ ...source, ...origin, job: formatJobNumber(job) });
+  const run: CopyOrder<PinnedFolder>["run"] = async (onProgress, signal) => {
+    const reply = await copyOnAnyHolder(context, request, onProgress, signal).catch((error: unknown) => {
+      throw describeFailure(store.view(), job, located, callErrorOf(error));
+    });
+    if (reply.stored === null) throw describeRefusal(job, source, located, reply, isShared === true);
+    const { id, bytes, nodes } = reply.stored;
+    return { content: { id, bytes, nodes, tree: true }, origin, files: reply.files, source: title };
+  };
+  return { key: hash("sha256", JSON.stringify([request, origin, isShared])), title, run, origin };
+}
+
+/** Goes by the rules of `job files`. */
+async function findReadableJob(context: ApiContext, source: JobSource, user: Principal): Promise<JobRecord> {
+  const store = await freshStore(context);
+  const word = parseJobWord(source.job);
+  if (word.kind !== "fault" && !namesOne(word))
+    throw new CallError(status.INVALID_ARGUMENT, `${source.job} names several jobs: give one number or name`);
+  const selection = { words: [source.job], states: [], purpose: "read" };
+  const { jobs: [selected] = [] } = await selectJobs(context, selection, user);
+  const id = jobId(Number(selected?.id));
+  await authorizeRequest(context, user, "ListJobFiles", { jobId: id });
+  return loadSourceJob(store, id);
+}
+
+function withWrittenOnly(part: JobFolderPart, writtenOnly: boolean): JobFolderPart {
+  const { checkpoint, ...results } = part.files ?? {};
+  return {
+    ...part,
+    files: checkpoint ? { checkpoint: { ...checkpoint, writtenOnly } } : { ...results, writtenOnly },
+  };
+}
+
+/** A holder of the first part does the work, so most bytes stay on their node. Throws the error of the first one. */
+async function copyOnAnyHolder(
+  context: ApiContext,
+  { parts = [], ...request }: CopyJobFolderRequest,
+  onProgress: (text: string) => void,
+  signal: AbortSignal,
+): Promise<CopyJobFolderReply__Output> {
+  const view = storeOf(context).view();
+  const reachable = parts.map((part) => ({
+    ...part,
+    holders: part.holders?.filter((node) => isReady(view, node)) ?? [],
+  }));
+  let fault: CallError | undefined;
+  for (const node of reachable[0]?.holders ?? [])
+    try {
+      const source = sourceAt(context.peers, node, (peer) =>
+        peer.copyJobFolder({ ...request, parts: reachable }),
+      );
+      for await (const reply of relayFirst([source], signal)) {
+        if (reply.progress === "") return reply;
+        onProgress(reply.progress);
+      }
+    } catch (error) {
+      // Each node would find the same fault in the files.
+      if (signal.aborted || callErrorOf(error).code === status.INVALID_ARGUMENT) throw error;
+      fault ??= callErrorOf(error);
+    }
+  throw fault ?? new CallError(status.NOT_FOUND, "no node has them");
+}
+
+function isReady({ nodes }: StateView, node: string): boolean {
+  return nodes.get(nodeId(node))?.state.kind === "ready";
+}
+
+/** A client repeats its call after UNAVAILABLE, so it waits for a holder that restarts. */
+function describeFailure(
+  view: StateView,
+  job: JobRecord,
+  { title, parts }: LocatedFolder,
+  { code, details }: CallError,
+): CallError {
+  const refusal = (why: string) => new CallError(status.FAILED_PRECONDITION, `the files of ${title} ${why}`);
+  if (code === status.UNAVAILABLE)
+    return new CallError(code, `the nodes with the files of ${title} do not answer: ${details}`);
+  if (code !== status.NOT_FOUND) return refusal(`cannot be copied: ${details}`);
+  const away = [...new Set(parts.flatMap(({ holders = [] }) => holders))].filter(
+    (node) => !isReady(view, node),
+  );
+  return away.length === 0
+    ? refusal(`have expired or were deleted; ${adviseRerun(job)}`)
+    : refusal(
+        `are on ${away.join(" and ")}, which cannot be reached; bring ${away[0]} back, or ${adviseRerun(job)}`,
+      );
+}
+
+function describeRefusal(
+  job: JobRecord,
+  { folder }: JobSource,
+  { title, ifMissing }: LocatedFolder,
+  { isMissing, secretPath }: CopyJobFolderReply__Output,
+  isShared: boolean,
+): CallError {
+  if (isMissing)
+    return new CallError(
+      status.NOT_FOUND,
+      `${title} has no files in ${folder || "its working directory"}; ${ifMissing}`,
+    );
+  const who = isShared ? "a data set would give it to other users" : `only ${job.submittedBy} gets that file`;
+  return new CallError(
+    status.FAILED_PRECONDITION,
+    `${secretPath} in ${folder || "the working directory"} of ${title} holds a secret, and ${who}; name a folder without it, or fetch the other files and upload them: gpumesh job files get ${formatJobNumber(job)} PATH`,
+  );
+}

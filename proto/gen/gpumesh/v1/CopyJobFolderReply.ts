@@ -1,0 +1,44 @@
+// Original file: proto/gpumesh/v1/job-folders.proto
+
+import type { Content as _gpumesh_v1_Content, Content__Output as _gpumesh_v1_Content__Output } from '../../gpumesh/v1/Content.ts';
+import type { Long } from '@grpc/proto-loader';
+
+/**
+ * Only the last message has more than `progress`.
+ */
+export interface CopyJobFolderReply {
+  /**
+   * For users, such as `3.2 GB of 12.0 GB, 410.0 MB/s, 22s left`.
+   */
+  'progress'?: (string);
+  'stored'?: (_gpumesh_v1_Content | null);
+  'files'?: (number | string | Long);
+  /**
+   * Instead of `stored`: the parts have no file at any of the paths.
+   */
+  'isMissing'?: (boolean);
+  /**
+   * Instead of `stored`: the path of a file that holds a value.
+   */
+  'secretPath'?: (string);
+}
+
+/**
+ * Only the last message has more than `progress`.
+ */
+export interface CopyJobFolderReply__Output {
+  /**
+   * For users, such as `3.2 GB of 12.0 GB, 410.0 MB/s, 22s left`.
+   */
+  'progress': (string);
+  'stored': (_gpumesh_v1_Content__Output | null);
+  'files': (number);
+  /**
+   * Instead of `stored`: the parts have no file at any of the paths.
+   */
+  'isMissing': (boolean);
+  /**
+   * Instead of `stored`: the path of a file that holds a value.
+   */
+  'secretPath': (string);
+}
