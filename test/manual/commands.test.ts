@@ -70,6 +70,7 @@ const names: readonly (readonly [RegExp, () => string | Promise<string>])[] = [
   [/12 13 14_7|(?<=job rerun )12/, ended],
   [/(?<=job wait )12/, () => typed("gpumesh job submit --array 0-9 job.json")],
   [/(?<=sweep [a-z-]+ )12/, sweep],
+  [/(?<=run --in )dev/, () => typed("gpumesh shell -d --nodes 2 --slots 1 --upload")],
   [/(?<=--resume-from )12/, saved],
   [/(?<=job cancel )(?:20-25 31|41)/, async () => typed(`gpumesh run -d --after ${await running()} -- true`)],
   [/--gpus 1(?= --time 5m| --upload)/, () => "--slots 1"],
