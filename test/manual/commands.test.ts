@@ -36,7 +36,7 @@ const sweep = oncePerPage(async () => {
 });
 
 const saved = oncePerPage(async () => {
-  const id = await typed("gpumesh run -d --slots 1 --upload --checkpoint out -- 'echo 1 >out/model'");
+  const id = await typed("gpumesh run -d --slots 1 --upload --checkpoint out -- 'echo 1 | tee out/model >out/best'");
   await typed(`gpumesh job wait ${id}`);
   return id;
 });
@@ -72,6 +72,8 @@ const names: readonly (readonly [RegExp, () => string | Promise<string>])[] = [
   [/(?<=sweep [a-z-]+ )12/, sweep],
   [/(?<=run --in )dev/, () => typed("gpumesh shell -d --nodes 2 --slots 1 --upload")],
   [/(?<=--resume-from )12/, saved],
+  [/(?<=job:\/\/|--from-job )sft/, saved],
+  [/\$ckpt/, async () => `job://${await saved()}/out`],
   [/(?<=job cancel )(?:20-25 31|41)/, async () => typed(`gpumesh run -d --after ${await running()} -- true`)],
   [/--gpus 1(?= --time 5m| --upload)/, () => "--slots 1"],
   [/(?<=--slots 4 )--gpus 1/, () => "--begin 1h"],
