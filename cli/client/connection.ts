@@ -11,7 +11,7 @@ import { checkLeaderVersion, FOR_ANY_VERSION } from "./mesh-version.ts";
 import { abortReason } from "./pause.ts";
 import { renewNow } from "./renew-context.ts";
 import { Retrying } from "./retrying.ts";
-import { STILL_COPYING } from "../../model/data/job-source.ts";
+import { STILL_WORKING } from "../../model/still-working.ts";
 
 /** Opens one stream from the mesh. */
 export type Open<Message> = (api: ApiClient, options: CallOptions) => ClientReadableStream<Message>;
@@ -170,7 +170,7 @@ export class Connection {
   }
 
   /**
-   * Carries out a call on any daemon, and repeats it if no answer comes, or while the mesh copies files for it. Rejects with `ApiError`, `MeshUnreachable` or
+   * Carries out a call on any daemon, and repeats it if no answer comes, or while the mesh works for it. Rejects with `ApiError`, `MeshUnreachable` or
    * the signal's reason.
    */
   async unary<Name extends keyof ApiClient>(
@@ -193,7 +193,7 @@ export class Connection {
         if (signal.aborted) throw abortReason(signal);
         const error = await this.#unlessRenewed(address, line, failure);
         if (!(error instanceof BrokenCall)) throw error;
-        if (error.message.startsWith(STILL_COPYING)) {
+        if (error.message.startsWith(STILL_WORKING)) {
           retrying.succeeded();
           this.#onProgress?.(error.message);
         } else await retrying.after(address, error);

@@ -846,7 +846,7 @@ class Mesh:
                 error = ConnectionError(f"{parts.netloc} does not answer: {broken!r}")
             if isinstance(error, GpumeshError) and error.code != "unavailable":
                 raise error
-            if isinstance(error, GpumeshError) and str(error).startswith("still copying"):  # The mesh works for this call.
+            if isinstance(error, GpumeshError) and str(error).startswith("still "):  # The mesh works for this call.
                 until = math.inf
                 continue
             until = min(until, time.monotonic() + _RETRY_SECONDS)

@@ -29,7 +29,7 @@ export function askHubNodes(
   const able = [...view.nodes.keys()].filter((name) => canHold(view, name));
   const files = describeHubFiles(view, data);
   const nodes = (preferred(able, nameRepository(data)) as readonly NodeId[])
-    .map((node) => ({ node, isInPool: view.nodes.get(node)?.pool === pool }))
+    .map((node) => ({ node, isInPool: view.nodes.get(node)?.facts?.pool === pool }))
     .toSorted((a, b) => Number(b.isInPool) - Number(a.isInPool));
   const signal = AbortSignal.timeout(ASK_MS_MAX);
   return Promise.all(

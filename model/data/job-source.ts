@@ -4,8 +4,6 @@ import { defined } from "../defined.ts";
 
 export const JOB_SCHEME = "job://";
 export const JOB_SOURCE_FORM = `${JOB_SCHEME}JOB[@saveN]/FOLDER, such as ${JOB_SCHEME}12/out/best`;
-/** Begins the message of an UNAVAILABLE that is no failure: the client shows it, and repeats its call without a time limit. */
-export const STILL_COPYING = "still copying";
 
 /** A folder of a job, as `job://JOB[@saveN]/FOLDER` names it. */
 export interface JobSource {

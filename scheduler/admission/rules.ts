@@ -89,7 +89,7 @@ export const RULES = {
   ],
   dataSets: ({ view, spec }) => [
     ...missingDataSets(view, spec),
-    ...sourceFaults(view, spec),
+    ...sourceFaults(spec),
     ...projectDataFaults(spec),
   ],
   fileServers: ({ view, spec }) => faultsOfFileServers(view, spec),

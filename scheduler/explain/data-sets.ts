@@ -4,7 +4,6 @@ import type { StateView } from "../../state/state-view.ts";
 import { covers, isInProject } from "../../model/data/project-data.ts";
 import { shellWord } from "../../model/text/shell-word.ts";
 import { isNamed } from "../../model/data/data-set.ts";
-import { isFrozen } from "../../migration/frozen.ts";
 
 /** A fault for each data set of the job that its workspace cannot read. */
 export function missingDataSets(
@@ -21,17 +20,14 @@ export function missingDataSets(
   });
 }
 
-/** A fault for each source that the job cannot read. */
-export function sourceFaults({ mesh }: Pick<StateView, "mesh">, { data = [] }: JobSpec): readonly Fault[] {
-  return data.flatMap(({ from, hub, content }, index) => {
-    if (from === undefined) return [];
-    const fault = (allowed: string) => [{ path: `data[${index}].from`, found: from, allowed }];
-    if (mesh !== null && isFrozen(mesh))
-      return fault("only once all nodes are upgraded: gpumesh mesh upgrade");
-    return (hub ?? content) === undefined
-      ? fault("a source that the job had when it was submitted; submit a new job")
-      : [];
-  });
+/** A fault for each source that no submit has pinned. */
+export function sourceFaults({ data = [] }: JobSpec): readonly Fault[] {
+  const allowed = "a source that the job had when it was submitted; submit a new job";
+  return data.flatMap(({ from, hub, content }, index) =>
+    from === undefined || (hub ?? content) !== undefined
+      ? []
+      : [{ path: `data[${index}].from`, found: from, allowed }],
+  );
 }
 
 /** A fault for each data set that cannot be in the job's working directory. */

@@ -2,16 +2,17 @@ import { expect, it } from "vitest";
 import { findDownload } from "../artifacts/hub-trees.ts";
 import { CatalogueLookup } from "../artifacts/lookup.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
+import type { Code } from "../../model/job/job.ts";
 
 const hub = { endpoint: "https://hub.example.com", commit: "c".repeat(40), key: "k", files: 1, bytes: 9 };
 const model = { name: "m", from: "hf://org/m", hub };
-const content = { id: "1".repeat(64), bytes: 9, nodes: ["dev1"], tree: true };
+const content = { id: "1".repeat(64), bytes: 9, nodes: ["dev1"], tree: true } as const;
 
 function start() {
   const cluster = new TestCluster();
   cluster.register("dev1");
   cluster.register("dev2");
-  const note = (stored) =>
+  const note = (stored: Code | null) =>
     cluster.apply({ kind: "noteDownload", at: cluster.now, key: "k", content: stored }).kind;
   return { cluster, note, queued: () => [...cluster.state.queuedJobs()].length };
 }

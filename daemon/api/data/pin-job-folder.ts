@@ -9,7 +9,14 @@ import {
 import { defined } from "../../../model/defined.ts";
 import { jobId, nodeId } from "../../../model/ids.ts";
 import { formatJobNumber } from "../../../model/job/advised-commands.ts";
-import type { Code, JobData, JobRecord } from "../../../model/job/job.ts";
+import {
+  isTerminal,
+  needsEnd,
+  type Code,
+  type Dependency,
+  type JobData,
+  type JobRecord,
+} from "../../../model/job/job.ts";
 import { namesOne, parseJobWord } from "../../../model/job/selection/job-word.ts";
 import { groupValues } from "../../../model/secrets/file-rule.ts";
 import type { Principal } from "../../../model/users/principal.ts";
@@ -23,7 +30,7 @@ import { loadMaskedValues, mayGetUploads } from "../jobs/job-reader.ts";
 import { relayFirst, sourceAt } from "../jobs/relay-first.ts";
 import { selectJobs } from "../jobs/selection-calls.ts";
 import { authorizeRequest } from "../middleware/workspace-scope.ts";
-import { FolderCopies, type CopyOrder } from "./folder-copies.ts";
+import { SlowWork, type WorkOrder } from "../slow-work.ts";
 import { adviseRerun, loadSourceJob, locateJobFolder, type LocatedFolder } from "./locate-job-folder.ts";
 
 /** Stands for the copy in a call that only checks. */
@@ -31,23 +38,23 @@ const NOT_COPIED: Code = { id: "0".repeat(64), bytes: 0, nodes: ["none"], tree: 
 
 export interface PinnedFolder extends Required<Pick<JobData, "content" | "origin">> {
   readonly files: number;
-  /** Names this version, such as `job://12@save3/out`. */
-  readonly source: string;
 }
 
 interface Wanted {
   /** `job://…` */
   readonly from: string;
   readonly requestId: string;
+  /** The dependencies of the job that will read it. */
+  readonly after?: readonly Dependency[] | undefined;
   /** Other users will read the copy, so it may hold no secret even of the caller's own job. */
   readonly isShared?: true;
 }
 
-const copiesByDaemon = new WeakMap<ApiContext["peers"], FolderCopies<PinnedFolder>>();
+const copiesByDaemon = new WeakMap<ApiContext["peers"], SlowWork<PinnedFolder>>();
 
 /**
  * Has a node store a folder of a job as a tree, with the files that this user may read. A dry run copies nothing. Throws a
- * CallError for a refusal, and as `FolderCopies.ask`.
+ * CallError for a refusal, and as `SlowWork.ask`.
  */
 export async function pinJobFolder(
   context: ApiContext,
@@ -55,22 +62,23 @@ export async function pinJobFolder(
   user: Principal,
 ): Promise<PinnedFolder> {
   if (context.isDryRun) {
-    const { origin, title } = await orderCopy(context, wanted, user);
-    return { content: NOT_COPIED, origin, files: 0, source: title };
+    const { origin } = await orderCopy(context, wanted, user);
+    return { content: NOT_COPIED, origin, files: 0 };
   }
-  const copies = copiesByDaemon.getOrInsertComputed(context.peers, () => new FolderCopies());
+  const copies = copiesByDaemon.getOrInsertComputed(context.peers, () => new SlowWork());
   return copies.ask(JSON.stringify([user.name, wanted]), () => orderCopy(context, wanted, user));
 }
 
 async function orderCopy(
   context: ApiContext,
-  { from, isShared }: Wanted,
+  { from, after = [], isShared }: Wanted,
   user: Principal,
-): Promise<CopyOrder<PinnedFolder> & Pick<PinnedFolder, "origin">> {
+): Promise<WorkOrder<PinnedFolder> & Pick<PinnedFolder, "origin">> {
   const source = parseJobSource(from);
   if (source === undefined)
     throw new CallError(status.INVALID_ARGUMENT, `${from} names no folder of a job: give ${JOB_SOURCE_FORM}`);
   const job = await findReadableJob(context, source, user);
+  if (source.checkpoint === undefined) refuseIfAwaited(job, after);
   const store = storeOf(context);
   const located = locateJobFolder(store.view(), job, source, context.now());
   const isScreened = isShared ?? user.name !== job.submittedBy;
@@ -79,27 +87,32 @@ async function orderCopy(
     return null;
   });
   const hasSecrets = !isScreened && (values === null || groupValues(values).all.length > 0);
-  const origin = {
-    job: job.id,
+  const title = formatJobSource({
+    ...source,
+    job: formatJobNumber(job),
     ...defined({ checkpoint: located.checkpoint }),
-    ...(hasSecrets && { hasSecrets }),
-  };
+  });
+  const origin = { job: job.id, source: title, ...(hasSecrets && { hasSecrets }) };
   const writtenOnly = !mayGetUploads(user, job.submittedBy);
   const request = {
     parts: located.parts.map((part) => withWrittenOnly(part, writtenOnly)),
     paths: [...located.paths],
     ...(isScreened && values && { credentials: [...values.credentials], others: [...values.others] }),
   };
-  const title = formatJobSource({ ...source, ...origin, job: formatJobNumber(job) });
-  const run: CopyOrder<PinnedFolder>["run"] = async (onProgress, signal) => {
+  const run: WorkOrder<PinnedFolder>["run"] = async (onProgress, signal) => {
     const reply = await copyOnAnyHolder(context, request, onProgress, signal).catch((error: unknown) => {
       throw describeFailure(store.view(), job, located, callErrorOf(error));
     });
     if (reply.stored === null) throw describeRefusal(job, source, located, reply, isShared === true);
     const { id, bytes, nodes } = reply.stored;
-    return { content: { id, bytes, nodes, tree: true }, origin, files: reply.files, source: title };
+    return { content: { id, bytes, nodes, tree: true }, origin, files: reply.files };
   };
-  return { key: hash("sha256", JSON.stringify([request, origin, isShared])), title, run, origin };
+  return {
+    key: hash("sha256", JSON.stringify([request, origin, isShared])),
+    activity: `copying ${title}`,
+    run,
+    origin,
+  };
 }
 
 /** Goes by the rules of `job files`. */
@@ -113,6 +126,18 @@ async function findReadableJob(context: ApiContext, source: JobSource, user: Pri
   const id = jobId(Number(selected?.id));
   await authorizeRequest(context, user, "ListJobFiles", { jobId: id });
   return loadSourceJob(store, id);
+}
+
+/** A job that waits for another's end means that job's results, and would get a save from before them. */
+function refuseIfAwaited(job: JobRecord, after: readonly Dependency[]): void {
+  const { member, trial } = job.spec;
+  const numbers = [job.id, member?.array, trial?.sweep];
+  if (isTerminal(job.state) || !after.some((one) => needsEnd(one) && numbers.includes(one.job))) return;
+  const name = formatJobNumber(job);
+  throw new CallError(
+    status.FAILED_PRECONDITION,
+    `the job waits for the end of job ${name}, but job:// takes that job's files as they are now. For its results, give --inputs-from ${name}, or submit after: gpumesh job wait ${name}`,
+  );
 }
 
 function withWrittenOnly(part: JobFolderPart, writtenOnly: boolean): JobFolderPart {

@@ -9,6 +9,7 @@ import { findHolder, findPersonalSecret } from "../../../model/secrets/personal.
 import { HUB_TOKEN } from "../../../model/secrets/secret.ts";
 import { KEPT_OWNER, seal, unsealInMesh } from "../../security/sealing.ts";
 import { pinJobFolder } from "../data/pin-job-folder.ts";
+import { parseJobSource } from "../../../model/data/job-source.ts";
 
 /** What a request says about its sources. */
 export interface SourceRequest {
@@ -42,7 +43,8 @@ export class SourcePinner {
       : undefined;
     const pinned: JobData[] = [];
     for (const one of sources) {
-      const name = JSON.stringify([describeSource(one), spec.pool, spec.workspace, login]);
+      const after = parseJobSource(one.from) && spec.after;
+      const name = JSON.stringify([describeSource(one), spec.pool, spec.workspace, after, login]);
       pinned.push(
         await this.#pinned.getOrInsertComputed(name, () => this.#pinSource(one, spec, requestId, login)),
       );
@@ -60,11 +62,11 @@ export class SourcePinner {
     login: HubLogin | undefined,
   ): Promise<JobData> {
     if (login !== undefined && one.from?.startsWith(HUB_SCHEME))
-      return pinHubSource(this.#context, one, spec, login);
+      return pinHubSource(this.#context, one, spec, { ...login, requestId });
     if (one.content !== undefined) return one;
     const { content, origin } = await pinJobFolder(
       this.#context,
-      { from: one.from ?? "", requestId },
+      { from: one.from ?? "", requestId, after: spec.after },
       this.#user,
     );
     return { ...one, content, origin, isPrivate: true };

@@ -11,17 +11,16 @@ import { askHubNodes } from "../../orders/hub-nodes.ts";
 import { storeOf, type ApiContext } from "../api-context.ts";
 import { defined } from "../../../model/defined.ts";
 import { formatBytes } from "../../../runtime/byte-size.ts";
-import { unlessAborted } from "../../../runtime/unless-aborted.ts";
+import { SlowWork, type WorkOrder } from "../slow-work.ts";
+import { formatInstant } from "../../../model/text/instant.ts";
 
-/** A client waits longer than this for its answer. */
-const ASK_MS_MAX = 20_000;
-const LIST_MS_MAX = 600_000;
 const TRIES_MAX = 3;
 const RETRY_MS = 500;
 const LISTS_KEPT_MAX = 256;
 
-/** A commit never changes. So a loop of submits lists it once, and a repeated submit finds a long list complete. */
-const lists = new Map<string, Promise<HubSnapshot>>();
+const questions = new SlowWork<JobData>();
+/** A commit never changes, so a loop of submits lists it once. */
+const lists = new Map<string, HubSnapshot>();
 
 /** The hub as a submitter reaches it. */
 export type HubLogin = Pick<HubAccess, "endpoint" | "token">;
@@ -43,81 +42,78 @@ export function parseHubLogin(endpoint: string | undefined, token: string | unde
   return { endpoint: url.href.replace(/\/+$/, ""), token: token?.trim() || undefined };
 }
 
-/** Pins the commit, unless the entry has one. Throws a CallError unless the login may read the files, and a node could store them. */
+/**
+ * Pins the commit, unless the entry has one. Throws a CallError unless the login may read the files, and a node could store them,
+ * and as `SlowWork.ask`.
+ */
 export async function pinHubSource(
   context: ApiContext,
   data: JobData,
   spec: JobSpec,
-  login: HubLogin,
+  { requestId, ...login }: HubLogin & { readonly requestId: string },
 ): Promise<JobData> {
   const { content: _, ...asked } = data;
-  const pinned = await askHub(asked, login).catch((error: unknown) => {
-    if (!(error instanceof HubRefusal || error instanceof HubOutage)) throw error;
-    const advice = error instanceof HubOutage ? adviseOnOutage(error) : "";
-    throw new CallError(status.FAILED_PRECONDITION, `${data.from}: ${error.message}${advice}`);
-  });
-  const content = findDownload(storeOf(context).view(), pinned, context.now());
-  if (content !== undefined) return { ...pinned, content };
-  await checkDisks(context, spec, pinned);
-  return pinned;
+  const key = hash("sha256", JSON.stringify([requestId, asked, login, spec.pool]));
+  const run: WorkOrder<JobData>["run"] = async (onProgress, signal) => {
+    const pinned = await retrying(() => askHub(asked, login, signal), onProgress, signal).catch(
+      (error: unknown) => {
+        if (!(error instanceof HubRefusal || error instanceof HubOutage)) throw error;
+        const advice = error instanceof HubOutage ? adviseOnOutage(error) : "";
+        throw new CallError(status.FAILED_PRECONDITION, `${data.from}: ${error.message}${advice}`);
+      },
+    );
+    const content = findDownload(storeOf(context).view(), pinned, context.now());
+    if (content !== undefined) return { ...pinned, content };
+    await checkDisks(context, spec, pinned);
+    return pinned;
+  };
+  return questions.ask(key, () => ({ key, activity: `asking the hub about ${data.from}`, run }));
 }
 
-async function askHub(data: JobData, login: HubLogin): Promise<JobData> {
+async function askHub(data: JobData, login: HubLogin, signal: AbortSignal): Promise<JobData> {
   const address = parseHubAddress(data.from);
   // A rerun of a public model needs no hub.
   if (address === undefined || (data.hub !== undefined && !data.isPrivate)) return data;
   const access = { ...address, ...login, revision: data.hub?.commit ?? address.revision };
-  const late = AbortSignal.timeout(ASK_MS_MAX);
-  try {
-    const { commit, isRestricted } = await retrying(ASK_MS_MAX / 2, () => resolveRevision(access, late));
-    const listing = Promise.resolve(data.hub ?? listOnce({ ...access, revision: commit }, data));
-    await unlessAborted(listing, late);
-    late.throwIfAborted();
-    return defined({ ...data, hub: await listing, isPrivate: isRestricted || undefined });
-  } catch (error) {
-    throw late.aborted
-      ? new HubOutage(`${new URL(login.endpoint).host} has not described it within ${ASK_MS_MAX / 1_000} s`)
-      : error;
-  }
+  const { commit, isRestricted } = await resolveRevision(access, signal);
+  const hub = data.hub ?? (await listOnce({ ...access, revision: commit }, data, signal));
+  return defined({ ...data, hub, isPrivate: isRestricted || undefined });
 }
 
-function listOnce(access: HubAccess, { include, exclude }: JobData): Promise<HubSnapshot> {
+async function listOnce(
+  access: HubAccess,
+  { include, exclude }: JobData,
+  signal: AbortSignal,
+): Promise<HubSnapshot> {
   const { endpoint, type, repo, revision: commit } = access;
   const name = JSON.stringify([endpoint, type, repo, commit, include, exclude]);
-  const list = async (): Promise<HubSnapshot> => {
-    const signal = AbortSignal.timeout(LIST_MS_MAX);
-    const files = await retrying(ASK_MS_MAX / 2, () => listChosenFiles(access, { include, exclude }, signal));
-    if (files.length === 0)
-      throw new HubRefusal(
-        `${(include ?? exclude) ? "include and exclude choose none of its files" : "it has no files"}: see ${locateRepository(access)}`,
-      );
-    const key = hash("sha256", JSON.stringify([endpoint, type, repo, files]));
-    return {
-      endpoint,
-      commit,
-      key,
-      files: files.length,
-      bytes: files.reduce((sum, { size }) => sum + size, 0),
-    };
-  };
+  const known = lists.get(name);
+  if (known !== undefined) return known;
+  const files = await listChosenFiles(access, { include, exclude }, signal);
+  if (files.length === 0) {
+    const why = (include ?? exclude) ? "include and exclude choose none of its files" : "it has no files";
+    throw new HubRefusal(`${why}: see ${locateRepository(access)}`);
+  }
+  const key = hash("sha256", JSON.stringify([endpoint, type, repo, files]));
+  const bytes = files.reduce((sum, { size }) => sum + size, 0);
   if (lists.size >= LISTS_KEPT_MAX) lists.clear();
-  return lists.getOrInsertComputed(name, () =>
-    list().catch((error: unknown) => {
-      lists.delete(name);
-      throw error;
-    }),
-  );
+  return lists.getOrInsert(name, { endpoint, commit, key, files: files.length, bytes });
 }
 
-/** Waits out an outage or a rate limit that is shorter than this. */
-async function retrying<T>(waitMsMax: number, ask: () => Promise<T>): Promise<T> {
+/** Waits out a rate limit, or a short outage. */
+async function retrying<T>(
+  ask: () => Promise<T>,
+  onProgress: (text: string) => void,
+  signal: AbortSignal,
+): Promise<T> {
   for (let tries = 1; ; tries++)
     try {
       return await ask();
     } catch (error) {
-      if (!(error instanceof HubOutage) || tries === TRIES_MAX || (error.waitMs ?? 0) > waitMsMax)
-        throw error;
-      await sleep(error.waitMs ?? RETRY_MS);
+      if (!(error instanceof HubOutage) || tries === TRIES_MAX) throw error;
+      const { message, waitMs = RETRY_MS } = error;
+      onProgress(`${message}; next try at ${formatInstant(Date.now() + waitMs)}`);
+      await sleep(waitMs, undefined, { signal });
     }
 }
 
@@ -127,7 +123,7 @@ function adviseOnOutage({ waitMs }: HubOutage): string {
     : `; submit again in ${Math.ceil(waitMs / 1_000)} s`;
 }
 
-/** One node stores the download, and each node of the job unpacks a copy. Whole disks count, because caches give way. */
+/** One node stores the download, and each node of the job unpacks a copy. Whole disks count, because caches are evicted. */
 async function checkDisks(context: ApiContext, spec: JobSpec, data: JobData): Promise<void> {
   const view = storeOf(context).view();
   const asked = await askHubNodes(view, context.peers, spec, data);

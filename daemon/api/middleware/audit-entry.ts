@@ -2,7 +2,7 @@ import { status } from "@grpc/grpc-js";
 import { declarationOf, isCallName } from "../../../proto/api-calls.ts";
 import type { CallError } from "../../mesh/call-error.ts";
 import type { AuditNote, AuditTrail } from "../audit/audit-trail.ts";
-import { STILL_COPYING } from "../../../model/data/job-source.ts";
+import { STILL_WORKING } from "../../../model/still-working.ts";
 
 const refusals = new Set([status.PERMISSION_DENIED, status.UNAUTHENTICATED]);
 const SUBJECTS = [
@@ -31,7 +31,7 @@ export interface NotedCall {
 /** Notes a call of the users' service, unless nobody would look for it. */
 export function noteCall(trail: AuditTrail, { caller, call, subject, error }: NotedCall): void {
   // The client repeats such a call, and its last answer is noted.
-  if (error?.details.startsWith(STILL_COPYING)) return;
+  if (error?.details.startsWith(STILL_WORKING)) return;
   if (isNoted(call, error?.code ?? null))
     trail.note({ ...caller, call, subject, refusal: error?.details ?? "" });
 }

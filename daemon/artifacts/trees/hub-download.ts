@@ -1,5 +1,4 @@
 import { createHash, type Hash } from "node:crypto";
-import * as fs from "node:fs";
 import { join } from "node:path";
 import type { HubFile, HubPatterns } from "../../../model/data/hub-files.ts";
 import { readDisposable, writeDisposable } from "../../../runtime/node-files.ts";
@@ -194,7 +193,7 @@ class FileCopy {
   async verify(): Promise<boolean> {
     await this.#hashMore();
     if (this.#hash === null || this.#hash.digest("hex") === this.file.checksum) return true;
-    for (const index of this.#blocks.keys()) fs.rmSync(this.#note(index), { force: true });
+    for (const index of this.#blocks.keys()) writeDisposable(this.#note(index), "");
     this.#blocks.fill(undefined);
     [this.#hash, this.#hashed] = [this.#beginHash(), 0];
     return false;

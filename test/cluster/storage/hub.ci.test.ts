@@ -69,9 +69,9 @@ it("one node downloads a gated model while the job is queued, through a change o
   expect(mesh.logs()).not.toContain(TOKEN);
 
   const servedBefore = hub.bytesServed;
-  const again = await mesh.client.rerun(first);
-  await mesh.succeeded(again.jobId);
-  expect(await mesh.log(again.jobId)).toBe(line.repeat(3));
+  const again = Number(await gpumesh(["job", "rerun", String(first)]));
+  await mesh.succeeded(again);
+  expect(await mesh.log(again)).toBe(line.repeat(3));
   await expect(run(data, ["--", "true"], { HF_TOKEN: "hf_of_ben" })).rejects.toThrow(
     `org/llm is gated, and your token may not read it: accept its licence at ${hub.url}/org/llm`,
   );
@@ -92,7 +92,7 @@ it("all trials of a sweep get the commits of its submit", async () => {
   writeFileSync(join(home, "sweep.json"), JSON.stringify(file));
   const sweep = Number(await gpumesh(["sweep", "create", "sweep.json"]));
   for (const one of repositories) one.commit({ rows: "later" });
-  await mesh.until(async () => (await mesh.client.sweep(sweep)).ended, "the sweep's end");
+  await mesh.until(async () => (await mesh.client.sweep(sweep)).ended === true, "the sweep's end");
   expect([await mesh.log(sweep + 1), await mesh.log(sweep + 2)]).toEqual(["rows 0", "rows 1"]);
 });
 
@@ -111,6 +111,13 @@ it.each([
   [{ from: "hf://org/llm" }, { HF_ENDPOINT: "http://127.0.0.1:1" }, "cannot reach 127.0.0.1:1"],
 ])("refuses %o with %o at the submit", async (data, secrets, message) => {
   await expect(submit(data, secrets)).rejects.toThrow(message);
+});
+
+it("waits out a rate limit that is longer than a call", async () => {
+  hub.add("org/small").commit({ "config.json": "{}" });
+  hub.faults.push({ kind: "rate limit", seconds: 2, url: "org/small" });
+  expect(await submit({ from: "hf://org/small" })).toMatchObject({ kind: "submitted" });
+  expect(hub.faults).toEqual([]);
 });
 
 it("refuses a model that no disk could hold", async () => {

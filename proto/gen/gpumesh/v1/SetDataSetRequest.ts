@@ -34,7 +34,7 @@ export interface SetDataSetRequest {
   'workspace'?: (string);
   /**
    * Instead of `content`: a folder of a job, such as `job://12/out/best`. While the nodes copy it, the call fails with an
-   * UNAVAILABLE that begins with `still copying`; repeat it. A submit with such a source does the same.
+   * UNAVAILABLE that begins with `still `; repeat it. A submit with such a source, or with one of the hub, does the same.
    */
   'from'?: (string);
   '_fileBytes'?: "fileBytes";
@@ -73,7 +73,7 @@ export interface SetDataSetRequest__Output {
   'workspace'?: (string);
   /**
    * Instead of `content`: a folder of a job, such as `job://12/out/best`. While the nodes copy it, the call fails with an
-   * UNAVAILABLE that begins with `still copying`; repeat it. A submit with such a source does the same.
+   * UNAVAILABLE that begins with `still `; repeat it. A submit with such a source, or with one of the hub, does the same.
    */
   'from'?: (string);
   '_fileBytes'?: "fileBytes";

@@ -1,14 +1,14 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { FolderCopies, type CopyOrder } from "./folder-copies.ts";
-import { errorMessage } from "../../../runtime/errors.ts";
+import { SlowWork, type WorkOrder } from "./slow-work.ts";
+import { errorMessage } from "../../runtime/errors.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
 function start() {
-  const copies = new FolderCopies<string>();
+  const copies = new SlowWork<string>();
   const runs: (PromiseWithResolvers<string> & { readonly signal: AbortSignal })[] = [];
-  const run: CopyOrder<string>["run"] = (onProgress, signal) => {
+  const run: WorkOrder<string>["run"] = (onProgress, signal) => {
     const result = Promise.withResolvers<string>();
     runs.push({ ...result, signal });
     onProgress("1 GB of 2 GB");
@@ -16,7 +16,7 @@ function start() {
   };
   /** Resolves with the result, or with the message of the error. */
   const ask = async (request: string, key: string): Promise<string> => {
-    const order = () => Promise.resolve({ key, title: key, run });
+    const order = () => Promise.resolve({ key, activity: `copying ${key}`, run });
     const answer = copies.ask(request, order).catch(errorMessage);
     await vi.advanceTimersByTimeAsync(2_000);
     return answer;
