@@ -115,12 +115,8 @@ export function addDataCommands(program: Command, bind: Bind): void {
 
 function planUpload(cli: Cli, name: string, given: string, { workspace, followLinks }: PutFlags): Store {
   const folder = resolve(given);
-  if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) {
-    const advice = given.startsWith(JOB_SCHEME)
-      ? `; for a job's folder: gpumesh data put ${name} --from-job JOB FOLDER`
-      : "";
-    throw new CliError(`${advice ? given : folder} is not a folder on this machine${advice}`, EXIT.usage);
-  }
+  if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true)
+    throw new CliError(`${folder} is not a folder on this machine`, EXIT.usage);
   return async (mesh) => {
     const { listWithProgress, storeTree } = await import("./submit/code/store-folder.ts");
     await mesh.dryRun({

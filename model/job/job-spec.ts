@@ -182,7 +182,7 @@ const jobData: z.ZodType<JobData> = z.object({
   origin: z
     .object({
       job: z.int(),
-      checkpoint: z.int().exactOptional(),
+      source: text,
       hasSecrets: z.literal(true).exactOptional(),
     })
     .exactOptional(),

@@ -257,8 +257,11 @@ export interface JobData {
   readonly exclude?: readonly string[];
   /** The revision of an `hf://` source, which the submit has pinned. */
   readonly hub?: HubSnapshot;
-  /** The job and the `saveNumber` of a `job://` source. With `hasSecrets`, nobody has screened its files for that job's secrets. */
-  readonly origin?: { readonly job: number; readonly checkpoint?: number; readonly hasSecrets?: true };
+  /**
+   * The version of a `job://` source, which the submit has pinned. `source` names it, such as `job://12@save3/out`. With `hasSecrets`,
+   * nobody has screened its files for that job's secrets.
+   */
+  readonly origin?: { readonly job: number; readonly source: string; readonly hasSecrets?: true };
   /** The version that the mesh had at submit; absent until then, and for `hub` until it is downloaded. */
   readonly content?: Code;
   /** It belongs to a workspace or job, so nodes close their copy to other jobs. */

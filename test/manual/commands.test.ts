@@ -36,7 +36,9 @@ const sweep = oncePerPage(async () => {
 });
 
 const saved = oncePerPage(async () => {
-  const id = await typed("gpumesh run -d --slots 1 --upload --checkpoint out -- 'echo 1 | tee out/model >out/best'");
+  const id = await typed(
+    "gpumesh run -d --slots 1 --upload --checkpoint out -- 'echo 1 | tee out/model >out/best'",
+  );
   await typed(`gpumesh job wait ${id}`);
   return id;
 });

@@ -51,10 +51,10 @@ export async function setDataSet(
     const {
       content,
       files: count,
-      source,
+      origin,
     } = await pinJobFolder(context, { from, requestId, isShared: true }, by);
     await set({ ...content, files: count });
-    return { content: { ...content, nodes: [...content.nodes] }, files: count, source };
+    return { content: { ...content, nodes: [...content.nodes] }, files: count, source: origin.source };
   }
   if (code === undefined && view.answerTo(requestId) === null) checkRemoval(view, name, workspace, by);
   const size = fileBytes !== undefined && { fileBytes };

@@ -47,6 +47,7 @@ import { adviseDeclaringSaves } from "../../../scheduler/explain/undeclared-save
 import { warnOfSeparateFolders } from "../../../scheduler/admission/sharing.ts";
 import { joinWarnings, warnOfMissingChain } from "./warnings.ts";
 import { SourcePinner } from "./data-sources.ts";
+import { parseJobSource } from "../../../model/data/job-source.ts";
 
 const BATCH_JOBS_MAX = 1_000;
 /**
@@ -224,7 +225,19 @@ async function parseAll(
     bytes = 0;
     await nextTurn();
   }
-  return all;
+  const names = Map.groupBy(all, (one) => (one.kind === "job" ? one.spec.name : ""));
+  return all.map((one) => (one.kind === "job" ? refuseSourcesInCall(one, names) : one));
+}
+
+/** The jobs of one call have no files yet, so their names would give those of older namesakes. */
+function refuseSourcesInCall(job: ParsedJob, byName: ReadonlyMap<string, readonly Verdict[]>): Verdict {
+  const faults = (job.spec.data ?? []).flatMap(({ from }, nth) => {
+    const name = parseJobSource(from)?.job;
+    if (name === undefined || !byName.get(name)?.some((other) => other !== job)) return [];
+    const allowed = `the number of an earlier job; for the results of this ${name}: inputsFrom: [${name}]`;
+    return { path: `data[${nth}].from`, found: `${name}, a job of the same submit`, allowed };
+  });
+  return faults.length === 0 ? job : { kind: "faults", faults };
 }
 
 async function parse(

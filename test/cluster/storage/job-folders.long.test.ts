@@ -38,6 +38,13 @@ it("a folder of a job's results outlasts that job in a rerun, and under a name",
   const reader = await finish("--data job://base/out/best", show);
   await type("gpumesh data put best --from-job base out/best");
   await expect(type(`${RUN} --data job://base/best -- true`)).rejects.toThrow(`job files ${source}`);
+  expect(await type(`gpumesh job show ${reader}`)).toContain(`job://${source}/out/best`);
+  const reading = JSON.stringify({ command: "true", data: [{ name: "m", from: "job://base/out" }] });
+  const pipeline = await mesh.client.submitAll([
+    { jobFile: "{name: base, command: train}" },
+    { jobFile: reading },
+  ]);
+  expect(pipeline[1]).toMatchObject({ faults: [{ found: "base, a job of the same submit" }] });
   await type(`gpumesh job remove --yes ${source}`);
 
   await expect(type(`${RUN} --data job://${source}/out/best -- true`)).rejects.toThrow("was removed");

@@ -17,7 +17,7 @@ export async function describeCheckedOut(mesh: Mesh, job: Job, stored: JobSpec):
   const { code, member, trial: _, deadline, ...rest } = await withPinnedImages(mesh, job, stored);
   const spec = {
     ...rest,
-    ...(rest.data && { data: rest.data.map(withPinnedCommit) }),
+    ...(rest.data && { data: rest.data.map(withPinnedVersion) }),
     ...(deadline !== undefined && deadline > Date.now() && { deadline }),
   };
   // A task finds its work by its index.
@@ -42,8 +42,9 @@ async function withPinnedImages(mesh: Mesh, job: Job, spec: JobSpec): Promise<Jo
   return { ...(await pin(spec, async () => job)), ...(sidecars.length > 0 && { sidecars }) };
 }
 
-function withPinnedCommit(data: JobData): JobData {
-  const { from, hub } = data;
+function withPinnedVersion(data: JobData): JobData {
+  const { from, hub, origin } = data;
+  if (origin !== undefined) return { ...data, from: origin.source };
   return from && hub ? { ...data, from: `${from.replace(/@.*/s, "")}@${hub.commit}` } : data;
 }
 

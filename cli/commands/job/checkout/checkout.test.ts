@@ -36,12 +36,14 @@ it("pins the image and the hub's commit, and warns of a data set that it cannot 
       { name: "same", content: content("1") },
       { name: "replaced", content: content("2") },
       { name: "model", from: "hf://org/model@main", hub },
+      { name: "save", from: "job://sft/out", origin: { job: 5, source: "job://5@save2/out" } },
     ],
   });
   const { stderr } = await bench.run(["job", "checkout", "7", folder()]);
   const file = readFileSync(join(folder(), "job.yaml"), "utf8");
   expect(file).toContain('image: "trainer:latest@sha256:abc"');
   expect(file).toContain('"hf://org/model@c0ffee"');
+  expect(file).toContain('"job://5@save2/out"');
   expect(file).not.toContain("deadline");
   expect(stderr).toMatch(/^warning: the data set replaced has been replaced[^\n]*\n$/);
 });
