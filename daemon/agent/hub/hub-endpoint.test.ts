@@ -174,7 +174,7 @@ describe("any other request", () => {
     });
     const { headers } = await ask("/old-name/resolve/main/weights");
 
-    expect(headers.get("location")).toBe(`${url}/org/model/resolve/main/weights`);
+    expect(headers.get("location")).toBe("/secret/org/model/resolve/main/weights");
     expect(headers.get("link")).toBe(
       `<${url}/next?cursor=2>; rel="next", <http://127.0.0.3/cdn>; rel="other"`,
     );

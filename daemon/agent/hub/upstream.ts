@@ -83,7 +83,9 @@ export async function describeCommit(
 function toOwnUrl(reference: string, { target, upstream, own }: Passage): string {
   const href = URL.parse(reference, upstream + target)?.href ?? reference;
   const base = new URL(upstream).href.replace(/\/$/, "");
-  return href.startsWith(`${base}/`) ? own + href.slice(base.length) : href;
+  if (!href.startsWith(`${base}/`)) return href;
+  // huggingface_hub 0.36 follows a redirect to a file's metadata only if it has no host.
+  return (URL.canParse(reference) ? own : new URL(own).pathname) + href.slice(base.length);
 }
 
 function withoutHopHeaders(headers: IncomingHttpHeaders): IncomingHttpHeaders {
