@@ -123,8 +123,8 @@ export async function prepareScript(
     async (file) => JSON.parse(await withOptions(JSON.stringify(file), flags)) as typeof file,
   );
   const jobFile = await withJobNumbers(cli, mesh, JSON.stringify(withPlace(changed, place)));
-  // Only these options can name a secret, and the search loads the parser.
-  const mayNameSecret = [flags.export, flags.resumeFrom, flags.volume, flags.set].some(Boolean);
+  // Only these options can name a secret or the hub, and the search loads the parser.
+  const mayNameSecret = [flags.data, flags.export, flags.resumeFrom, flags.volume, flags.set].some(Boolean);
   const environment = {
     ...cli.environment,
     ...Object.fromEntries(ofOptions.map((one) => [one.name, one.value])),
