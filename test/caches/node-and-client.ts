@@ -12,7 +12,7 @@ export const USERS = ["root", "contributor"] as const;
 export type User = (typeof USERS)[number];
 
 /** Docker's default for a rented container. */
-const WITHOUT_MOUNTS = ["setpriv", "--bounding-set", "-sys_admin", "--inh-caps", "-sys_admin"];
+export const WITHOUT_MOUNTS = ["setpriv", "--bounding-set", "-sys_admin", "--inh-caps", "-sys_admin"];
 /** Debian's Busybox lacks these, which a setup calls. */
 const ADD_PROGRAMS = `for program in /usr/bin/flock /usr/bin/comm; do
   cp -L --parents $program $(ldd $program | grep -o '/[^ ]*') "$1"
