@@ -285,7 +285,8 @@ export class HubService implements AsyncDisposable {
       for (let offset = 0; offset < chunk.length; offset += PIECE_BYTES) {
         const piece = flipByte(chunk.subarray(offset, offset + PIECE_BYTES), wrongAt - position);
         dueMs += (piece.length / this.bytesPerSecond) * 1000;
-        if (dueMs > performance.now()) await setTimeout(dueMs - performance.now());
+        const waitMs = dueMs - performance.now();
+        if (waitMs > 0) await setTimeout(waitMs);
         position += piece.length;
         this.served.set(key, (this.served.get(key) ?? 0) + piece.length);
         yield piece;
