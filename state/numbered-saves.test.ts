@@ -3,6 +3,7 @@ import type { CheckpointRecord } from "../model/job/checkpoint.ts";
 import { HELD_SAVES_MAX, HOLD_MS } from "./numbered-saves.ts";
 import { runningJob } from "./testing/checkpoint.fixture.ts";
 import { EventWatch } from "./events/event-watch.ts";
+import { memberId } from "../model/job/job-array.ts";
 
 function start() {
   const { cluster, job } = runningJob();
@@ -107,4 +108,13 @@ it("makes one event of each save, with the source that --data takes", () => {
   });
   expect(events).toMatchObject([{ kind: "job.checkpointed", job }]);
   expect(events[0]?.text).toContain(`job://${job}@save1/out/step-5`);
+});
+
+it("gives no hold to a task that waits in its array", () => {
+  const { cluster } = start();
+  const job = memberId(cluster.submitArray(3, 1), 2);
+  const change = { kind: "hold", from: 1, until: cluster.now + HOLD_MS } as const;
+  expect(cluster.apply({ kind: "noteCheckpoint", at: cluster.now, job, change })).toMatchObject({
+    code: "stale",
+  });
 });

@@ -143,6 +143,8 @@ export function noteCheckpoint(
   if (warning !== undefined) return takeWarning(state, job, warning);
   if (folderWarning !== undefined) return takeFolderWarning(state, job, folderWarning, at);
   if (change?.kind === "adopted" && !isLive(job)) return adoptAfterEnd(state, job, change.step, change.ended);
+  // A record of its own would let a waiting task pass its array's limit.
+  if (change !== undefined && !state.jobs.has(id)) return stale(`job ${id} waits in its array`);
   if (change !== undefined) {
     const changed = isLive(job) ? withChange(withReadEvidence(job, change), change) : null;
     if (changed === null) return stale(`job ${id} is ${job.state.kind}, at attempt ${job.attempts}`);

@@ -48,9 +48,10 @@ function checkHasSaves(job: JobRecord): void {
   );
 }
 
-/** A job that has ended replaces no checkpoint, so the refusal of its hold is no fault. */
+/** A job that has ended replaces no checkpoint, so the refusal of its hold is no fault. A task that waits in its array gets it later. */
 async function hold(store: Store, job: JobRecord, from: number, at: number): Promise<void> {
-  if (isTerminal(job.state) || isHeld(job.saveHolds, { from, until: at + HOLD_MS + WAIT_MS_MAX })) return;
+  if (isTerminal(job.state) || !store.view().jobs.has(job.id)) return;
+  if (isHeld(job.saveHolds, { from, until: at + HOLD_MS + WAIT_MS_MAX })) return;
   const change = { kind: "hold", from, until: at + HOLD_MS + RENEW_MS } as const;
   await settled(store.propose({ kind: "noteCheckpoint", at, job: job.id, change }));
 }
