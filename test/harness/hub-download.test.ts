@@ -2,12 +2,16 @@ import { randomBytes } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeAll, beforeEach, expect, it } from "vitest";
+import { afterEach, assert, beforeAll, beforeEach, expect, it } from "vitest";
 import { HubService } from "./hub-service.ts";
 import { loadBlake3 } from "../../transfer/digest.ts";
 import { BLOCK_BYTES, shownPath } from "../../transfer/manifest.ts";
 import { StoredTree } from "../../daemon/artifacts/trees/block-store.ts";
-import { downloadFromHub } from "../../daemon/artifacts/trees/hub-download.ts";
+import {
+  downloadFromHub,
+  type HubDownload,
+  type HubOutcome,
+} from "../../daemon/artifacts/trees/hub-download.ts";
 
 const weights = randomBytes(3 * BLOCK_BYTES + 5);
 const files = { "config.json": "{}", empty: "", "model.safetensors": weights, "ü/a b#?.txt": "text" };
@@ -33,7 +37,11 @@ afterEach(async () => {
   rmSync(store, { recursive: true });
 });
 
-function download({ name = "hub.a", token = "ann", ...options } = {}) {
+function download({
+  name = "hub.a",
+  token = "ann",
+  ...options
+}: Partial<HubDownload & { name: string; token: string }> = {}) {
   const access = { type: "model", repo: "org/model", revision: commit, endpoint, token } as const;
   const context = { signal: new AbortController().signal, onBytes() {}, socket: undefined };
   const wanted = { access, sameTree: undefined, otherTrees: [], ...options };
@@ -41,8 +49,8 @@ function download({ name = "hub.a", token = "ann", ...options } = {}) {
 }
 
 /** The files of a download that is done. It becomes a tree of its own, as on a node. */
-function read(outcome, name = "hub.a") {
-  expect(outcome).toMatchObject({ kind: "done" });
+function read(outcome: HubOutcome, name = "hub.a") {
+  assert(outcome.kind === "done", JSON.stringify(outcome));
   const [tree, kept] = [new StoredTree(store, name), new StoredTree(store, outcome.id).create()];
   for (const digest of [outcome.id, ...tree.root(outcome.id).manifest]) kept.adopt(digest);
   const entries = tree.files(outcome.id).map(({ path, blocks }) => {
@@ -80,11 +88,14 @@ it("says how long a rate limit lasts, and then needs only the missing files", as
   expect(hub.bytesServed).toBe(ALL_BYTES);
 });
 
-it.each(["model.safetensors", "config.json"])("fetches %s again after a wrong byte", async (file) => {
-  hub.faults.push({ kind: "wrong byte", file, at: 1 });
-  expect(read(await download())).toEqual(expected);
-  expect(hub.bytesServed).toBe(ALL_BYTES + files[file].length);
-});
+it.each(["model.safetensors", "config.json"] as const)(
+  "fetches %s again after a wrong byte",
+  async (file) => {
+    hub.faults.push({ kind: "wrong byte", file, at: 1 });
+    expect(read(await download())).toEqual(expected);
+    expect(hub.bytesServed).toBe(ALL_BYTES + files[file].length);
+  },
+);
 
 it("refuses a file that is wrong each time", async () => {
   hub.faults.push(
@@ -97,11 +108,10 @@ it("refuses a file that is wrong each time", async () => {
 });
 
 it("gets no byte without access", async () => {
-  const { kind, reason } = await download({ token: "ben" });
-  expect([kind, reason]).toEqual([
-    "refused",
-    expect.stringContaining(`accept its licence at ${hub.url}/org/model`),
-  ]);
+  expect(await download({ token: "ben" })).toEqual({
+    kind: "refused",
+    reason: expect.stringContaining(`accept its licence at ${hub.url}/org/model`),
+  });
   expect(hub.bytesServed).toBe(0);
 });
 
@@ -113,6 +123,7 @@ it("takes the files that patterns choose", async () => {
 
 it("needs only the changed files of the next commit, and no hub for files that the node has", async () => {
   const first = await download();
+  assert(first.kind === "done");
   read(first);
   commit = repository.commit({ ...files, "config.json": "[1]" });
   const next = await download({ name: "hub.b", otherTrees: [first.id] });

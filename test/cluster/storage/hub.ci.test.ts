@@ -122,8 +122,8 @@ it("waits out a rate limit that is longer than a call", async () => {
 
 it("refuses a model that no disk could hold", async () => {
   const repository = hub.add("org/huge");
-  const { files } = repository.find(repository.commit({ "model.safetensors": "" }));
-  files.get("model.safetensors").size = 1e15;
+  const { files } = repository.find(repository.commit({ "model.safetensors": "" }))!;
+  Object.assign(files.get("model.safetensors")!, { size: 1e15 });
   await expect(submit({ from: "hf://org/huge" })).rejects.toThrow(
     /has [\d.]+ [PT]B.* largest disk .*include=/,
   );

@@ -88,7 +88,10 @@ export class Followers {
     process.post("io", WAY_MS, () => {
       // A watch only uses the call's stream, its request and whether it was cancelled.
       const stream = call as unknown as ServerWritableStream<GetJobRequest__Output, Job>;
-      watchJob({ store: () => store, now: () => Date.now(), activityOf: () => null }, stream).catch(over);
+      watchJob(
+        { store: () => store, now: () => Date.now(), activityOf: () => null, downloadOf: () => undefined },
+        stream,
+      ).catch(over);
     });
   }
 
