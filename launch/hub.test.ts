@@ -1,14 +1,21 @@
 import { execFileSync } from "node:child_process";
-import { readdirSync, readlinkSync } from "node:fs";
-import { expect, it } from "vitest";
+import { mkdirSync, mkdtempDisposableSync, readdirSync, readlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { expect, it, onTestFinished } from "vitest";
 import type { JobSpec } from "../model/job/job.ts";
-import { makeFileTree } from "../runtime/file-tree.fixture.ts";
 import { launchPart } from "./launch.ts";
 import { launchInput } from "./testing/launch-scenario.ts";
 
 const ENDPOINT = "http://127.1.2.3:299/secret";
 const hub = { endpoint: "https://hub.example", commit: "c".repeat(40), key: "key", files: 1, bytes: 1 };
 const PINNED = "tmp/.hf-hub/models--org--pinned";
+
+function makeFolders(...paths: readonly string[]): string {
+  const root = mkdtempDisposableSync(`${tmpdir()}/gm-hub-`);
+  onTestFinished(() => root.remove());
+  for (const path of paths) mkdirSync(`${root.path}/${path}`, { recursive: true });
+  return root.path;
+}
 
 /** Returns the variables of a command, for a job with these, and an image with those. */
 function start(
@@ -43,13 +50,8 @@ it.each([
   [{ HF_HOME: "~/a b", XDG_CACHE_HOME: "/x" }, "home/a b/hub"],
   [{ HF_HUB_CACHE: "models", HF_HOME: "/x" }, "models"],
 ])("with %j, the job also finds the other repositories in %s, each time", (variables, own) => {
-  const { root } = makeFileTree({
-    [`${PINNED}/refs/main`]: "pinned",
-    [`${own}/models--org--pinned/refs/main`]: "older",
-    [`${own}/models--org--other/refs/main`]: "other",
-    [`${own}/blobs/shared`]: "",
-    [`${own}/.locks/one`]: "",
-  });
+  const others = ["models--org--pinned/blobs", "models--org--other/refs", "blobs", ".locks"];
+  const root = makeFolders(`${PINNED}/refs`, ...others.map((path) => `${own}/${path}`));
 
   start(root, variables);
   const cache = start(root, variables)["HF_HUB_CACHE"] ?? "";
@@ -61,10 +63,7 @@ it.each([
 });
 
 it("in a container, the image's HF_HOME names that cache", () => {
-  const { root } = makeFileTree({
-    [`${PINNED}/refs/main`]: "",
-    "image/hub/models--org--baked/refs/main": "",
-  });
+  const root = makeFolders(PINNED, "image/hub/models--org--baked");
 
   const found = start(root, {}, { container: { image: "trainer" } }, { HF_HOME: `${root}/image` });
 
@@ -72,7 +71,7 @@ it("in a container, the image's HF_HOME names that cache", () => {
 });
 
 it("other requests go to the job's own HF_ENDPOINT, or else to the hub of its models", () => {
-  const { root } = makeFileTree({});
+  const root = makeFolders();
 
   expect(start(root, {})).toMatchObject({
     HF_ENDPOINT: ENDPOINT,
@@ -89,7 +88,7 @@ it.each([
   [{ NO_PROXY: "a", no_proxy: "b" }, "a,127.1.2.3", "b,127.1.2.3"],
   [{ NO_PROXY: "*", no_proxy: "127.1.2.3" }, "*", "127.1.2.3"],
 ])("with %j, no proxy gets the requests to the node", (variables, upper, lower) => {
-  const found = start(makeFileTree({}).root, variables);
+  const found = start(makeFolders(), variables);
 
   expect([found["NO_PROXY"], found["no_proxy"]]).toEqual([upper, lower]);
 });
