@@ -92,3 +92,13 @@ it.each([
 
   expect([found["NO_PROXY"], found["no_proxy"]]).toEqual([upper, lower]);
 });
+
+it("each version of a data set has its own cache of tables, below the user's", () => {
+  const cacheOf = (key: string, variables = {}) => {
+    const data = [{ name: "rows", from: "hf://datasets/org/rows", hub: { ...hub, key } }];
+    return start("/tmp", variables, { data })["HF_DATASETS_CACHE"];
+  };
+  expect(cacheOf("old", { HF_HOME: "/a b" })).toBe("/a b/datasets/gpumesh/rows-old");
+  expect(cacheOf("new", { HF_DATASETS_CACHE: "/tables" })).toBe("/tables/gpumesh/rows-new");
+  expect(start("/tmp", {})["HF_DATASETS_CACHE"]).toBeUndefined();
+});

@@ -38,9 +38,21 @@ export function hubVariables(input: LaunchInput, user: Variables): Variables {
 }
 
 /** The words in front of a command that depend on its own files and variables, which an image may set. */
-export function hubWords({ paths }: LaunchInput): readonly string[] {
-  return paths.hubEndpoint === undefined ? [] : ["/bin/sh", "-c", LINK_OWN_CACHE + AVOID_PROXY, "sh"];
+export function hubWords({ spec, paths }: LaunchInput): readonly string[] {
+  const versions = (spec.data ?? []).flatMap(({ name, path = name, from, hub }) =>
+    hub && parseHubAddress(from)?.type === "dataset"
+      ? `${path.replaceAll(/\W/g, "_").slice(-32)}-${hub.key.slice(0, 16)}`
+      : [],
+  );
+  return [
+    ...(versions.length === 0 ? [] : ["/bin/sh", "-c", SEPARATE_TABLES, versions.join("/")]),
+    ...(paths.hubEndpoint === undefined ? [] : ["/bin/sh", "-c", LINK_OWN_CACHE + AVOID_PROXY, "sh"]),
+  ];
 }
+
+/** `load_dataset` of a path finds its cached tables by that path, not by the files' content (seen with datasets 5.0.1). So each version, $0, gets its own cache. */
+const SEPARATE_TABLES = `export HF_DATASETS_CACHE="\${HF_DATASETS_CACHE:-\${HF_HOME:-\${XDG_CACHE_HOME:-$HOME/.cache}/huggingface}/datasets}/gpumesh/$0"
+exec "$@"`;
 
 /**
  * Links the repositories of the cache that the job would have had (huggingface_hub/constants.py). `ln` replaces nothing, so the pinned
