@@ -51,6 +51,11 @@ export function explainReply(access: HubAccess, { statusCode = 0, headers }: Inc
   if (code === "RevisionNotFound")
     return new HubRefusal(`${repo} has no branch, tag or commit ${revision}: see ${page}`);
   if (code === "EntryNotFound") return new HubRefusal(`${hub} no longer has a file of ${repo}: see ${page}`);
+  // A firewall in front of the hub answers so too.
+  if (statusCode === 403 && code === undefined)
+    return new HubOutage(
+      `${hub} answers with status 403; if that lasts, check the permissions of your token`,
+    );
   if (statusCode === 401 && token !== undefined)
     return new HubRefusal(
       `${hub} does not accept your token for ${repo}: check the name, or renew the token and ${logIn}`,

@@ -15,14 +15,17 @@ export interface HubPatterns {
   readonly exclude?: readonly string[] | undefined;
 }
 
-/** As in `hf download`: `*` also stands for slashes, and a pattern that ends with one for all below that folder. */
+/** As in `hf download`, `*` also stands for slashes, and a folder stands for all files below it. */
 export function chooseFiles({ include = [], exclude = [] }: HubPatterns): (path: string) => boolean {
   const [isIncluded, isExcluded] = [matchAny(include), matchAny(exclude)];
   return (path) => (include.length === 0 || isIncluded(path)) && !isExcluded(path);
 }
 
 function matchAny(patterns: readonly string[]): (path: string) => boolean {
-  const matchers = patterns.map((pattern) => nameMatcher(flatten(pattern.replace(/\/$/, "/*"))));
+  const matchers = patterns
+    .map((pattern) => pattern.replace(/\/$/, ""))
+    .flatMap((pattern) => [pattern, `${pattern}/*`])
+    .map((pattern) => nameMatcher(flatten(pattern)));
   return (path) => matchers.some((matches) => matches(flatten(path)));
 }
 

@@ -74,6 +74,7 @@ it("goes on with the next byte after a cut, a failure and an expired link", asyn
     { kind: "cut", file: "model.safetensors", at: BLOCK_BYTES + 1_000 },
     { kind: "expired link" },
     { kind: "status", status: 503, url: "config.json" },
+    { kind: "status", status: 403, url: "a%20b" },
   );
   expect(read(await download())).toEqual(expected);
   expect(hub.faults).toEqual([]);
@@ -118,7 +119,8 @@ it("gets no byte without access", async () => {
 it("takes the files that patterns choose", async () => {
   const chosen = await download({ include: ["*.json", "*.txt", "empty"], exclude: ["e*"] });
   expect(Object.keys(read(chosen))).toEqual(["config.json", "ü/a b#?.txt"]);
-  expect(Object.keys(read(await download({ include: ["ü/"] })))).toEqual(["ü/a b#?.txt"]);
+  for (const folder of ["ü/", "ü"])
+    expect(Object.keys(read(await download({ include: [folder] })))).toEqual(["ü/a b#?.txt"]);
 });
 
 it("needs only the changed files of the next commit, and no hub for files that the node has", async () => {
