@@ -3720,6 +3720,9 @@ interface RerunOptions {
   }[];
   /** A shell command line that replaces the job's command. */
   readonly command?: string;
+  /** For a job with `hf://` data sets: the caller's `HF_TOKEN` and `HF_ENDPOINT`. */
+  readonly hubToken?: string;
+  readonly hubEndpoint?: string;
 }
 /** As `DryRunRequest` on the wire. */
 type DryRunRequest = {

@@ -6,6 +6,7 @@ import type { UploadedData__Output as UploadedData } from "../../../proto/gen/gp
 import type { UploadedEnvironment__Output as UploadedEnvironment } from "../../../proto/gen/gpumesh/v1/UploadedEnvironment.ts";
 import type { Fault } from "../../../model/fault.ts";
 import type { Connection } from "../connection.ts";
+import { defined } from "../../../model/defined.ts";
 
 export type Submitted =
   | { readonly kind: "submitted"; readonly jobId: number; readonly warning?: string }
@@ -64,6 +65,9 @@ export interface RerunOptions {
   }[];
   /** A shell command line that replaces the job's command. */
   readonly command?: string;
+  /** For a job with `hf://` data sets: the caller's `HF_TOKEN` and `HF_ENDPOINT`. */
+  readonly hubToken?: string;
+  readonly hubEndpoint?: string;
 }
 
 /** As `DryRunRequest` on the wire. */
@@ -119,15 +123,16 @@ export function submitCalls(connection: Connection): SubmitCalls {
       const { jobs } = await connection.unary("dryRun", request);
       return jobs.map(({ faults }) => faults);
     },
-    async rerun(jobId, { set = [], env = [], command, ...options } = {}) {
+    async rerun(jobId, { set = [], env = [], command, hubToken, hubEndpoint, ...options } = {}) {
       const { requestId = randomUUID(), resume = false, resumeArgs = "", failed = false, attempt } = options;
       const change = {
         set: [...set],
         env: [...env],
         ...(command !== undefined && { command }),
         ...(attempt !== undefined && { attempt }),
+        ...defined({ hubToken, hubEndpoint }),
       };
-      if (set.length > 0 || env.length > 0 || (command ?? attempt) !== undefined) {
+      if (set.length > 0 || env.length > 0 || (command ?? attempt ?? hubToken ?? hubEndpoint) !== undefined) {
         const request = { requestId, jobId, failed, resume, resumeArgs, ...change };
         return submitted(await connection.unary("rerunJob", request));
       }

@@ -18,7 +18,12 @@ export function invocationFacts({ invocation, specJson }: Job): Readonly<Record<
     directory: describeDirectory(invocation, spec),
     follows: (spec.copiedFrom && spec.follows?.map(({ job }) => job).join(", ")) ?? "",
     "inputs from": inputsFrom.join(", "),
-    "data from": spec.data?.flatMap(({ from, origin }) => origin?.source ?? from ?? []).join(", ") ?? "",
+    "data from":
+      spec.data
+        ?.flatMap(({ from, origin, hub }) =>
+          hub ? `${from} (commit ${hub.commit})` : (origin?.source ?? from ?? []),
+        )
+        .join(", ") ?? "",
     environment: describeEnvironment(invocation),
     digest: invocation.imageDigest ?? "",
     "git commit": git === null ? "" : describeCommit(git, spec),

@@ -18,6 +18,8 @@ import { noteWarnings, printFaults } from "../submit/print-faults.ts";
 import { leaveRunning } from "../submit/leave-running.ts";
 import { readChangedVariables } from "./changed-variables.ts";
 import { checkOneJob, jobNamed } from "./choice/job-words.ts";
+import { HUB_SCHEME } from "../../../model/data/hub.ts";
+import { readHubLogin } from "../submit/hub-login.ts";
 
 interface RerunFlags extends JobFlags {
   readonly failed?: true;
@@ -64,10 +66,12 @@ export function addRerunCommand(group: Command, bind: Bind): void {
     return withMesh(cli, options, async (mesh) => {
       const id = await jobNamed(mesh, word);
       const newCommand = words.length > 0 && { command: await joinCommand(mesh, id, words) };
+      const set = await listSettings(cli, mesh, options);
       const request = {
+        ...(await findHubLogin(cli, mesh, id, set)),
         ...defined({ failed: options.failed, resume: options.resume, resumeArgs: options.resumeArgs }),
         env,
-        set: await listSettings(cli, mesh, options),
+        set,
         ...newCommand,
         ...(attempt && { attempt: Number(attempt) }),
       };
@@ -78,6 +82,14 @@ export function addRerunCommand(group: Command, bind: Bind): void {
       return leaveRunning(cli, options, mesh, submitted.jobId);
     });
   });
+}
+
+/** The mesh gets the caller's token only for a job that reads from the hub. */
+async function findHubLogin(cli: Cli, mesh: Mesh, id: number, set: readonly string[]): Promise<RerunOptions> {
+  const { HF_TOKEN: hubToken, HF_ENDPOINT: hubEndpoint } = readHubLogin(cli.environment);
+  if ((hubToken ?? hubEndpoint) === undefined) return {};
+  const readsHub = [(await mesh.job(id)).specJson, ...set].some((text) => text.includes(HUB_SCHEME));
+  return readsHub ? defined({ hubToken, hubEndpoint }) : {};
 }
 
 /** The leader lays these over the job. `--resume-args` has a field of its own, because it also resumes. */

@@ -16,6 +16,8 @@ export interface SourceRequest {
   readonly requestId: string;
   /** From the submitter's environment: `HF_TOKEN` and `HF_ENDPOINT`. */
   readonly secrets: Readonly<Record<string, string | undefined>>;
+  /** For a rerun: the earlier job's endpoint, and its token if that is the caller's own. */
+  readonly earlier?: { readonly endpoint: string | undefined; readonly token: string | undefined };
 }
 
 /** Pins the versions of data sets with `from`. It asks once for each source, so all jobs of one call get the same files. */
@@ -30,7 +32,8 @@ export class SourcePinner {
   }
 
   /** Throws a CallError for a source that the user cannot read. An entry that has a version keeps it. */
-  async pin(asked: JobSpec, { requestId, secrets }: SourceRequest): Promise<JobSpec> {
+  async pin(asked: JobSpec, request: SourceRequest): Promise<JobSpec> {
+    const { requestId } = request;
     const { hubToken: _, ...spec } = asked;
     const sources = spec.data?.filter(({ from }) => from !== undefined) ?? [];
     const [first] = sources;
@@ -39,7 +42,7 @@ export class SourcePinner {
     if (first === undefined || store.view().madeByRequest(requestId) !== null) return spec;
     checkUpgraded(this.#context, `the job reads ${first.from}`);
     const login = sources.some(({ from }) => from?.startsWith(HUB_SCHEME))
-      ? parseHubLogin(secrets["HF_ENDPOINT"], secrets["HF_TOKEN"] ?? this.#findPersonalToken())
+      ? this.#chooseLogin(spec, request)
       : undefined;
     const pinned: JobData[] = [];
     for (const one of sources) {
@@ -70,6 +73,17 @@ export class SourcePinner {
       this.#user,
     );
     return { ...one, content, origin, isPrivate: true };
+  }
+
+  #chooseLogin({ environment }: JobSpec, { secrets, earlier }: SourceRequest): HubLogin {
+    const own = parseHubLogin(secrets["HF_ENDPOINT"], secrets["HF_TOKEN"] ?? this.#findPersonalToken());
+    const ofJob = environment.find(
+      ({ name, value }) => name === "HF_ENDPOINT" && !value.includes("$"),
+    )?.value;
+    const { endpoint } = parseHubLogin(earlier?.endpoint ?? (ofJob || own.endpoint), undefined);
+    // Another user may have chosen the mirror of a job that runs again.
+    const isChosenByCaller = earlier === undefined || endpoint === own.endpoint;
+    return { endpoint, token: (isChosenByCaller ? own.token : undefined) ?? earlier?.token };
   }
 
   /** A secret of the whole mesh is nobody's own token. */

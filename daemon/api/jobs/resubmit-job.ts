@@ -66,6 +66,8 @@ interface Rerun extends ResubmitJobRequest__Output {
   readonly resumeArgs?: string;
   readonly attempt?: number | undefined;
   readonly change?: SpecChange;
+  readonly hubToken?: string | undefined;
+  readonly hubEndpoint?: string | undefined;
   /** The variables of `change` that the caller wants hidden. */
   readonly hidden?: readonly string[];
 }
@@ -104,7 +106,12 @@ export async function rerunJob(
     );
   const variables = env.map(({ name, value, literal }) => ({ name, value, ...(literal && { literal }) }));
   const hidden = env.filter((one) => one.hidden).map(({ name }) => name);
-  return rerun(context, { ...request, resume, hidden, change: { set, env: variables, command } }, user);
+  const isChanged = set.length > 0 || env.length > 0 || (command ?? request.attempt) !== undefined;
+  return rerun(
+    context,
+    { ...request, resume, hidden, ...(isChanged && { change: { set, env: variables, command } }) },
+    user,
+  );
 }
 
 /** The whole job. Throws a CallError if only its summary is left, which has neither its command nor its variables. */
@@ -151,7 +158,18 @@ function parseResumeArgs(resumeArgs: string): Pick<JobSpec, "resumeArgs"> {
 /** The new job is admitted like any other of this user. */
 async function rerun(
   context: ApiContext,
-  { requestId, jobId, failed, resume, resumeArgs = "", attempt, change, hidden = [] }: Rerun,
+  {
+    requestId,
+    jobId,
+    failed,
+    resume,
+    resumeArgs = "",
+    attempt,
+    change,
+    hidden = [],
+    hubToken,
+    hubEndpoint,
+  }: Rerun,
   user: Principal,
 ): Promise<SubmitJobReply> {
   checkRequestId(requestId);
@@ -188,12 +206,13 @@ async function rerun(
   const noted = noteSameSetups(changed.spec, unchanged, earlier.spec.resumes);
   const followed = followReruns(store.view(), { spec: noted, submittedBy: user.name }, array?.indexes);
   if ("why" in followed) throw refuseUnmet(jobId, changed.spec, followed);
-  const secrets = {
-    HF_ENDPOINT: earlier.spec.data?.find(({ hub }) => hub)?.hub?.endpoint,
-    // Another user's token must not go to the mirror that the job's submitter has chosen.
-    HF_TOKEN: earlier.submittedBy === user.name ? openHubToken(store.view(), earlier) : "",
-  };
-  const pinned = await new SourcePinner(context, user).pin(followed, { requestId, secrets });
+  const endpoint = earlier.spec.data?.find(({ hub }) => hub)?.hub?.endpoint;
+  const token = earlier.submittedBy === user.name ? openHubToken(store.view(), earlier) : undefined;
+  const pinned = await new SourcePinner(context, user).pin(followed, {
+    requestId,
+    secrets: { HF_TOKEN: hubToken, HF_ENDPOINT: hubEndpoint },
+    earlier: { endpoint, token },
+  });
   const marked = asRerunOf(store.view(), pinned, earlier);
   const spec = sealVariables(context, marked, requestId, new Set([...secretNames, ...hidden]));
   const inputs = await loadInputs(store, spec);

@@ -69,7 +69,13 @@ it("one node downloads a gated model while the job is queued, through a change o
   expect(mesh.logs()).not.toContain(TOKEN);
 
   const servedBefore = hub.bytesServed;
-  const again = Number(await gpumesh(["job", "rerun", String(first)]));
+  repository.readers.delete(TOKEN);
+  repository.readers.add("hf_renewed");
+  const rerun = (variables: object) =>
+    gpumesh(["job", "rerun", String(first)], { HF_TOKEN: "hf_renewed", ...variables });
+  await expect(rerun({ HF_ENDPOINT: "http://127.0.0.1:1" })).rejects.toThrow("your token may not read it");
+  const again = Number(await rerun({}));
+  repository.readers.add(TOKEN);
   await mesh.succeeded(again);
   expect(await mesh.log(again)).toBe(line.repeat(3));
   await expect(run(data, ["--", "true"], { HF_TOKEN: "hf_of_ben" })).rejects.toThrow(
@@ -111,6 +117,17 @@ it.each([
   [{ from: "hf://org/llm" }, { HF_ENDPOINT: "http://127.0.0.1:1" }, "cannot reach 127.0.0.1:1"],
 ])("refuses %o with %o at the submit", async (data, secrets, message) => {
   await expect(submit(data, secrets)).rejects.toThrow(message);
+});
+
+it("asks the mirror that the job's own variable names", async () => {
+  const job = {
+    command: "true",
+    env: { HF_ENDPOINT: "http://127.0.0.1:1" },
+    data: [{ name: "m", from: "hf://org/llm" }],
+  };
+  await expect(
+    mesh.client.submit(JSON.stringify(job), { secrets: { HF_ENDPOINT: hub.url } }),
+  ).rejects.toThrow("cannot reach 127.0.0.1:1");
 });
 
 it("waits out a rate limit that is longer than a call", async () => {

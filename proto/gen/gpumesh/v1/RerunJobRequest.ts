@@ -37,8 +37,18 @@ export interface RerunJobRequest {
    * The new job starts from the checkpoint that was kept for this attempt of the earlier one; implies `resume`.
    */
   'attempt'?: (number);
+  /**
+   * For `hf://` data sets: the user's HF_TOKEN. It replaces the job's token only if `hub_endpoint` is the job's.
+   */
+  'hubToken'?: (string);
+  /**
+   * The user's HF_ENDPOINT; absent for the hub itself.
+   */
+  'hubEndpoint'?: (string);
   '_command'?: "command";
   '_attempt'?: "attempt";
+  '_hubToken'?: "hubToken";
+  '_hubEndpoint'?: "hubEndpoint";
 }
 
 export interface RerunJobRequest__Output {
@@ -75,6 +85,16 @@ export interface RerunJobRequest__Output {
    * The new job starts from the checkpoint that was kept for this attempt of the earlier one; implies `resume`.
    */
   'attempt'?: (number);
+  /**
+   * For `hf://` data sets: the user's HF_TOKEN. It replaces the job's token only if `hub_endpoint` is the job's.
+   */
+  'hubToken'?: (string);
+  /**
+   * The user's HF_ENDPOINT; absent for the hub itself.
+   */
+  'hubEndpoint'?: (string);
   '_command'?: "command";
   '_attempt'?: "attempt";
+  '_hubToken'?: "hubToken";
+  '_hubEndpoint'?: "hubEndpoint";
 }
