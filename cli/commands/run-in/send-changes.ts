@@ -70,7 +70,7 @@ class Copy {
         this.#output[stream].push(data);
         if (stream === "stderr") return;
         tail = (tail + Buffer.from(data).toString("latin1")).slice(-LIST_ENDS.length);
-        if (tail === LIST_ENDS) this.#listed.resolve(this.#take("stdout"));
+        if (tail === LIST_ENDS) this.#listed.resolve(this.#takeOutput());
       },
     });
   }
@@ -94,18 +94,18 @@ class Copy {
     this.#command.end();
     const exit = await this.#command.exit;
     if (exit.code !== 0) throw this.#fault(exit);
-    return this.#take("stdout")
+    return this.#takeOutput()
       .split("\0")
       .slice(0, -1)
       .map((path) => path.slice("./".length));
   }
 
-  #take(stream: "stdout" | "stderr"): string {
-    return Buffer.concat(this.#output[stream].splice(0)).toString();
+  #takeOutput(): string {
+    return Buffer.concat(this.#output.stdout.splice(0)).toString();
   }
 
   #fault({ code, reason }: Awaited<UserCommand["exit"]>): CliError {
-    const why = reason || this.#take("stderr").trim() || `exit code ${code}`;
+    const why = reason || Buffer.concat(this.#output.stderr).toString().trim() || `exit code ${code}`;
     return new CliError(
       `the files on ${this.#node} were not updated, so nothing was run: ${why}`,
       EXIT.failed,
