@@ -26,8 +26,8 @@ import { addHoldCommands } from "./hold.ts";
 import { addCheckoutCommand } from "./checkout/command.ts";
 import { addExportCommand } from "./export.ts";
 import { addTestResumeCommand } from "./test-resume/test-resume.ts";
-import { hasEnded } from "../../client/has-ended.ts";
 import { awaitCheckpoint, type CheckpointFlags } from "./await-checkpoint.ts";
+import { ApiError } from "../../client/api-error.ts";
 
 /** `gpumesh job validate|schema|layout|submit|rerun|plan|list|show|why|logs|files|checkout|export|exec|forward|stacks|wait|checkpointed|hold|release|cancel|remove` */
 export function addJobCommands(program: Command, bind: Bind): void {
@@ -172,11 +172,12 @@ function addCancelCommand(group: Command, bind: Bind): void {
             onRemark: (text) => note(cli, text),
             onTooLate: (text) => void (progress = text),
           })
-          .catch(async (error: unknown) => {
+          .catch((error: unknown) => {
             // The user has not named a job that a filter chose, and it may end by itself at any moment.
-            const now = words.includes(typed) || isSweep ? undefined : await mesh.job(id);
-            if (now === undefined || !(hasEnded(now) || now.state === "terminating")) throw error;
-            progress = hasEnded(now) ? "has already ended" : "is already ending";
+            const [, why] =
+              /cannot be cancelled: (?:it )?(.*)/s.exec(error instanceof ApiError ? error.message : "") ?? [];
+            if (why === undefined || words.includes(typed)) throw error;
+            progress = why.replace(/^all of/, "is left alone, because all of");
           });
         return { document: { jobId: id }, text: () => `${noun} ${typed} ${progress}\n` };
       },

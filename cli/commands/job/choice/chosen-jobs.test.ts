@@ -93,12 +93,12 @@ describe("jobs on the command line", () => {
     await bench.serve({
       ListJobs: (_, reply) => reply(null, { jobs: [job({ id: 7, state: "running" })] }),
       ListSweeps: (_, reply) => reply(null, { sweeps: [] }),
-      GetJob: (_, reply) => reply(null, job({ id: 7, state: "succeeded" })),
-      CancelJob: (_, reply) => reply(failure(status.FAILED_PRECONDITION, "it has already succeeded")),
+      CancelJob: (_, reply) =>
+        reply(failure(status.FAILED_PRECONDITION, "job 7 cannot be cancelled: it has already succeeded")),
     });
     expect(await gpumesh("cancel", "--user", "me")).toMatchObject({
       exitCode: 0,
-      stdout: "job 7 has already ended\n",
+      stdout: "job 7 has already succeeded\n",
     });
     expect((await gpumesh("cancel", "7")).exitCode).not.toBe(0);
   });
