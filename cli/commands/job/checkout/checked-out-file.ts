@@ -4,6 +4,9 @@ import { hasInput, INPUT_SECRET } from "../../../../model/job/job-input.ts";
 import type { JobData, JobSpec } from "../../../../model/job/job.ts";
 import type { Job, Mesh } from "../../../client/client.ts";
 import { printAsFile } from "../job-as-file.ts";
+import { parseJobSource } from "../../../../model/data/job-source.ts";
+import { hasEnded } from "../../../client/has-ended.ts";
+import { ApiError } from "../../../client/api-error.ts";
 
 /** The job file of a checkout. */
 export interface CheckedOutFile {
@@ -25,7 +28,11 @@ export async function describeCheckedOut(mesh: Mesh, job: Job, stored: JobSpec):
   const upload = code !== undefined && spec.workingDirectory === null ? "workdir: .\n" : "";
   return {
     text: upload + (await printAsFile(mesh, spec, array)),
-    warnings: [...listLacking(stored), ...(await listReplacedData(mesh, stored))],
+    warnings: [
+      ...listLacking(stored),
+      ...(await listReplacedData(mesh, stored)),
+      ...(await listRepeatedSources(mesh, job, stored)),
+    ],
   };
 }
 
@@ -79,4 +86,25 @@ async function listReplacedData(mesh: Mesh, { data = [] }: JobSpec): Promise<rea
       ({ name }) =>
         `the data set ${name} has been replaced or removed since; only job rerun reads the old version`,
     );
+}
+
+/** Nor can it name the attempt whose results a job has read. */
+async function listRepeatedSources(
+  mesh: Mesh,
+  { submittedAtMs }: Job,
+  { data = [] }: JobSpec,
+): Promise<readonly string[]> {
+  const warnings: string[] = [];
+  for (const { origin } of data) {
+    if (origin === undefined || parseJobSource(origin.source)?.checkpoint !== undefined) continue;
+    // The mesh may have forgotten that job, or hide it from this user.
+    const source = await mesh
+      .job(origin.job)
+      .catch((error: unknown) => (error instanceof ApiError ? undefined : Promise.reject(error)));
+    if (source === undefined || !hasEnded(source) || source.endedAtMs > submittedAtMs)
+      warnings.push(
+        `${origin.source} may no longer have the files that the job has read; only job rerun reads those`,
+      );
+  }
+  return warnings;
 }
