@@ -11,7 +11,7 @@ export const LOAD_MS_MAX = 5 * 60_000;
 /**
  * The checkpoints that are kept once this one is replicated, in the order of `JobRecord.steps`: the newest two saves, the last declared
  * and the last finished one, the last one that was not forced, the last one from which the job has resumed well, the last one on which
- * it has failed, that of its resume test, the held ones, some that it has not used, and the newest weights that were passed over.
+ * it has failed, that of its resume test, the newest numbered one and the held ones, some that it has not used, and the newest weights that were passed over.
  */
 export function withCheckpoint(
   job: Pick<JobRecord, "state" | "steps" | "resumeTest" | "saveHolds">,
@@ -31,6 +31,7 @@ export function withCheckpoint(
     all.find(({ name }) => name === alsoKept?.name),
     attempt && all.findLast(isDeclared),
     all.find(({ name }) => name === job.resumeTest?.kept),
+    all.findLast(({ saveNumber }) => saveNumber !== undefined),
     ...listHeldSaves(all, job.saveHolds),
     unused[0],
     ...unused.slice(-NEWEST_KEPT),

@@ -46,13 +46,13 @@ it("numbers the declared saves over all attempts, and no guess", () => {
   expect(numbers()?.at(-1)).toBe(2);
 });
 
-it("gives one number to a save that a later snapshot holds too, or that is declared again", () => {
+it("numbers and keeps the first snapshot of a save, also if it is declared again", () => {
   const { cluster, job, snapshot, numbers } = start();
   const labels = { declaredAt: cluster.now, declaredBy: "mark" } as const;
-  snapshot(labels);
   const { name } = snapshot(labels);
-  snapshot({ name, declaredAt: cluster.now, declaredBy: "exit" });
-  expect(new Set(numbers())).toEqual(new Set([1]));
+  snapshot({ name, declaredAt: labels.declaredAt, declaredBy: "exit" });
+  for (let later = 0; later < 3; later++) snapshot(labels);
+  expect(numbers()).toEqual([1, undefined, undefined]);
   expect(cluster.job(job).declaredSaves).toBe(1);
 });
 

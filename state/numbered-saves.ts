@@ -15,7 +15,7 @@ export const HELD_SAVES_MAX = 10;
 /** A save that `job wait` has named, and those after it, stay at least so long. */
 export const HOLD_MS = 10 * 60_000;
 
-/** The checkpoint with its number, and the job's count of declared saves. Several snapshots may hold one save. */
+/** The checkpoint with its number, and the job's count of declared saves. Only a save's first snapshot gets one: that a later one holds the same save is a guess. */
 export function numberSave(
   { steps = [], declaredSaves = 0 }: Pick<JobRecord, "steps" | "declaredSaves">,
   step: CheckpointRecord,
@@ -27,7 +27,7 @@ export function numberSave(
     .findLast((known) => known.name === step.name || declaredTime(known) === declaredTime(step));
   if (same === undefined)
     return { step: { ...step, saveNumber: declaredSaves + 1 }, count: { declaredSaves: declaredSaves + 1 } };
-  const { saveNumber } = same;
+  const { saveNumber } = steps.find(({ name }) => name === step.name) ?? {};
   return { step: saveNumber === undefined ? step : { ...step, saveNumber }, count: {} };
 }
 
@@ -36,13 +36,11 @@ export function isReadableSave(step: CheckpointRecord): boolean {
   return isDeclared(step) && step.snapshot !== undefined && step.gang?.split === undefined;
 }
 
-/** The newest snapshot of each numbered save from `from` on, the oldest save first. */
+/** The numbered saves from `from` on, the oldest first. */
 export function listSaves(steps: readonly CheckpointRecord[], from: number): readonly CheckpointRecord[] {
-  const byNumber = new Map(steps.map((step) => [step.saveNumber ?? 0, step]));
-  return [...byNumber]
-    .filter(([number]) => number >= from)
-    .toSorted(([one], [other]) => one - other)
-    .map(([, step]) => step);
+  return steps
+    .filter(({ saveNumber = 0 }) => saveNumber >= from)
+    .toSorted((a, b) => (a.saveNumber ?? 0) - (b.saveNumber ?? 0));
 }
 
 /** The save as `--data` takes it. It is the folder of its named mark, or else the checkpoint directory. */

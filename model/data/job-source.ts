@@ -47,3 +47,8 @@ function normalize(path: string): string {
     .filter((name) => name !== "" && name !== ".")
     .join("/");
 }
+
+/** Both are relative, and the empty folder has every path. */
+export function isWithin(path: string, folder: string): boolean {
+  return folder === "" || `${path}/`.startsWith(`${folder}/`);
+}

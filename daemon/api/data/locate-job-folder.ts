@@ -1,10 +1,16 @@
+import { posix } from "node:path";
 import { status } from "@grpc/grpc-js";
-import { findCheckpointFolder, formatJobSource, type JobSource } from "../../../model/data/job-source.ts";
+import {
+  findCheckpointFolder,
+  formatJobSource,
+  type JobSource,
+  isWithin,
+} from "../../../model/data/job-source.ts";
 import { defined } from "../../../model/defined.ts";
 import { jobId, nodeId } from "../../../model/ids.ts";
 import { formatJobNumber } from "../../../model/job/advised-commands.ts";
 import type { CheckpointRecord } from "../../../model/job/checkpoint.ts";
-import { takesSnapshots } from "../../../model/job/declared-saves.ts";
+import { takesSnapshots, declaredTime } from "../../../model/job/declared-saves.ts";
 import { isTerminal, type JobRecord } from "../../../model/job/job.ts";
 import { describeLostFiles } from "../../../model/job/results.ts";
 import type { JobFolderPart } from "../../../proto/gen/gpumesh/v1/JobFolderPart.ts";
@@ -24,8 +30,10 @@ export interface LocatedFolder {
   readonly title: string;
   readonly checkpoint?: number;
   readonly parts: readonly JobFolderPart[];
-  /** As in `StoreJobFolderRequest`. */
+  /** As in `CopyJobFolderRequest`. */
   readonly paths: readonly string[];
+  /** As there too. */
+  readonly mark?: string;
   /** The next step if the job has no such folder. */
   readonly ifMissing: string;
 }
@@ -54,15 +62,18 @@ export function listRetained(view: StateView, job: JobRecord, now: number): read
   return (job.steps ?? []).filter(({ parts }) => parts.every(({ id }) => lookup.needs(id)));
 }
 
-/** A job that has ended gives its results, and any other its newest declared save. Throws a CallError if it has none. */
+/** A job that has not ended gives its newest declared save. Throws a CallError if it has none. */
 export function locateJobFolder(
   view: StateView,
   job: JobRecord,
   source: JobSource,
   now: number,
 ): LocatedFolder {
-  if (source.checkpoint === undefined && isTerminal(job.state)) return locateResults(view, job, source);
-  const save = locatedCheckpoint(view, chooseSave(listRetained(view, job, now), job, source));
+  const steps = listRetained(view, job, now);
+  const isOfEnd = source.checkpoint === undefined && isTerminal(job.state);
+  const chosen = isOfEnd ? findFinalSave(steps, job, source) : chooseSave(steps, job, source);
+  if (chosen === undefined) return locateResults(view, job, source);
+  const save = locatedCheckpoint(view, chosen);
   const name = formatJobNumber(job);
   const directory = findCheckpointFolder(job.spec);
   // The first of several trees has no files.
@@ -79,19 +90,54 @@ export function locateJobFolder(
   }));
   return {
     title: `${save.saveNumber === undefined ? "the checkpoint" : `save ${save.saveNumber}`} of job ${name}`,
-    ...defined({ checkpoint: save.saveNumber }),
+    ...defined({ checkpoint: save.saveNumber, mark: findOutsideMark(save, directory, source) }),
     parts,
     paths: [source.folder],
-    ifMissing: `it has only the checkpoint directory, ${job.spec.checkpoint?.path}. To list that: gpumesh job files ${name} --checkpoint`,
+    ifMissing:
+      `it has only the checkpoint directory, ${job.spec.checkpoint?.path}. To list that: gpumesh job files ${name} --checkpoint` +
+      (isOfEnd
+        ? `. For later files, which may be incomplete, give ${formatJobSource({ job: name, folder: `code/${source.folder}` })}`
+        : ""),
   };
+}
+
+/** The checkpoint directory of a job that was stopped may hold half a save. Undefined stands for the results. */
+function findFinalSave(
+  steps: readonly CheckpointRecord[],
+  job: JobRecord,
+  { folder }: JobSource,
+): CheckpointRecord | undefined {
+  const directory = findCheckpointFolder(job.spec);
+  const mayBeCut = job.state.kind !== "succeeded" && directory && isWithin(folder, directory);
+  return mayBeCut ? findNewestSave(steps) : undefined;
+}
+
+/** The first snapshot that the job still has of it. */
+function findNewestSave(steps: readonly CheckpointRecord[]): CheckpointRecord | undefined {
+  const saves = steps.filter(isReadableSave);
+  const newest = saves.findLast(({ verdict }) => verdict !== "skipped");
+  return newest && saves.find((one) => declaredTime(one) === declaredTime(newest));
+}
+
+/** The path of the save's named mark, if that is in another folder. */
+function findOutsideMark(
+  { markPath, declaredBy }: CheckpointRecord,
+  directory: string | null,
+  { folder }: JobSource,
+): string | undefined {
+  if (markPath === undefined || declaredBy === "success") return undefined;
+  const mark = posix.join(directory ?? "", markPath);
+  const marked = mark.replace(/\/?[^/]*$/, "");
+  return isWithin(folder, marked) || isWithin(marked, folder) ? undefined : mark;
 }
 
 function chooseSave(steps: readonly CheckpointRecord[], job: JobRecord, source: JobSource): CheckpointRecord {
   const { checkpoint } = source;
   const saves = steps.filter(isReadableSave);
-  const save = saves.findLast(({ saveNumber, verdict }) =>
-    checkpoint === undefined ? verdict !== "skipped" : saveNumber === checkpoint,
-  );
+  const save =
+    checkpoint === undefined
+      ? findNewestSave(steps)
+      : saves.find(({ saveNumber }) => saveNumber === checkpoint);
   if (save !== undefined) return save;
   const name = formatJobNumber(job);
   const kept = [...new Set(saves.flatMap(({ saveNumber }) => saveNumber ?? []))];

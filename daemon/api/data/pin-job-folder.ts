@@ -1,4 +1,5 @@
 import { hash } from "node:crypto";
+import { posix } from "node:path";
 import { status } from "@grpc/grpc-js";
 import {
   formatJobSource,
@@ -97,6 +98,7 @@ async function orderCopy(
   const request = {
     parts: located.parts.map((part) => withWrittenOnly(part, writtenOnly)),
     paths: [...located.paths],
+    ...defined({ mark: located.mark }),
     ...(isScreened && values && { credentials: [...values.credentials], others: [...values.others] }),
   };
   const run: WorkOrder<PinnedFolder>["run"] = async (onProgress, signal) => {
@@ -206,14 +208,19 @@ function describeFailure(
 function describeRefusal(
   job: JobRecord,
   { folder }: JobSource,
-  { title, ifMissing }: LocatedFolder,
-  { isMissing, secretPath }: CopyJobFolderReply__Output,
+  { title, ifMissing, mark = "" }: LocatedFolder,
+  { isMissing, secretPath, unmarkedPath }: CopyJobFolderReply__Output,
   isShared: boolean,
 ): CallError {
   if (isMissing)
     return new CallError(
       status.NOT_FOUND,
       `${title} has no files in ${folder || "its working directory"}; ${ifMissing}`,
+    );
+  if (unmarkedPath)
+    return new CallError(
+      status.FAILED_PRECONDITION,
+      `${unmarkedPath} in ${folder} of ${title} was written after the mark ${mark}, so that folder may hold half a save. Name the folder ${posix.dirname(mark)}, wait for the job's success, or have the program touch $GPUMESH_CHECKPOINT_MARK after all of its writes`,
     );
   const who = isShared ? "a data set would give it to other users" : `only ${job.submittedBy} gets that file`;
   return new CallError(

@@ -1,6 +1,7 @@
 import { posix } from "node:path";
 import { followLinks } from "../../../transfer/follow-links.ts";
 import { describeTooMany, parentPath, TREE_FILES_MAX } from "../../../transfer/manifest.ts";
+import { isWithin } from "../../../model/data/job-source.ts";
 
 /** A file or link of the selected folder. */
 export interface SelectedEntry {
@@ -46,10 +47,6 @@ export function selectFolder(listing: ReadonlyMap<string, string>, path: string)
   };
   add(root, "", []);
   return selected.some(({ link }) => link === "") ? selected : [];
-}
-
-function isWithin(path: string, folder: string): boolean {
-  return folder === "" || `${path}/`.startsWith(`${folder}/`);
 }
 
 /** The entries of each folder, by their whole paths. */

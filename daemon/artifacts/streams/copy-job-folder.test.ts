@@ -19,7 +19,7 @@ type Files = Readonly<Record<string, string | Buffer>>;
 beforeAll(loadBlake3);
 
 /** Copies `out` of some nodes' files, which are trees in the same store. */
-async function copy(nodes: readonly Files[], credentials: readonly string[] = []) {
+async function copy(nodes: readonly Files[], credentials: readonly string[] = [], mark?: string) {
   const store = mkdtempSync(join(tmpdir(), "gm-"));
   onTestFinished(() => rmSync(store, { recursive: true }));
   const open = (id: string): TreeFiles => {
@@ -48,7 +48,7 @@ async function copy(nodes: readonly Files[], credentials: readonly string[] = []
   const outcome = await copyJobFolder(
     tree,
     parts,
-    { paths: ["out"], values: { credentials, others: [] } },
+    { paths: ["out"], mark, values: { credentials, others: [] } },
     progress,
   );
   if (outcome.kind !== "stored") return { outcome };
@@ -97,4 +97,13 @@ it("merges the shards and logs of several nodes, and refuses two versions of one
   await expect(copy([{ "out/w.pt": "0" }, { "out/w.pt": "1" }])).rejects.toThrow(
     "different versions of w.pt",
   );
+});
+
+it("refuses a file that is newer than a named mark in another folder", async () => {
+  const [marked, best] = [{ "step-2/state.json": "" }, { "out/shard": "1" }];
+  expect((await copy([marked, best], [], "step-2/state.json")).outcome).toEqual({
+    kind: "unmarked",
+    path: "shard",
+  });
+  expect((await copy([best, marked], [], "step-2/state.json")).files).toEqual({ shard: "1" });
 });

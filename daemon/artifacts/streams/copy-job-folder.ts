@@ -6,7 +6,7 @@ import { shareThread } from "../../../runtime/turns.ts";
 import { SHARED_BYTES_MAX } from "../../../transfer/block-cutter.ts";
 import { releaseBuffer } from "../../../transfer/buffers.ts";
 import { Interrupted } from "../../../transfer/faults.ts";
-import { BLOCK_BYTES, byPath, shownPath, storedPath } from "../../../transfer/manifest.ts";
+import { BLOCK_BYTES, byPath, shownPath, storedPath, parentPath } from "../../../transfer/manifest.ts";
 import { WINDOW_BYTES, type Grant, type TransferStream } from "../../../transfer/stream.ts";
 import { chooseAmongNodes, type NodeVersion } from "../results/choose-among-nodes.ts";
 import { isShown, type FoundFile } from "../results/find-files.ts";
@@ -17,6 +17,7 @@ import type { StoredTree } from "../trees/block-store.ts";
 import { TreeBuilder } from "../trees/tree-builder.ts";
 import { fetchManifest, listFiles } from "./copy-results.ts";
 import { errorMessage } from "../../../runtime/errors.ts";
+import { isWithin } from "../../../model/data/job-source.ts";
 
 const REQUESTS_AT_ONCE = 2_048;
 
@@ -32,13 +33,14 @@ export type GrantedPart = FolderPart & { readonly source: Grant };
 export interface WantedFolder {
   /** As in `CopyJobFolderRequest`. */
   readonly paths: readonly string[];
+  readonly mark?: string | undefined;
   readonly values: MaskedValues;
 }
 
 export type FolderCopy =
   | { readonly kind: "stored"; readonly id: string; readonly bytes: number; readonly files: number }
   | { readonly kind: "missing" }
-  | { readonly kind: "secret"; readonly path: string };
+  | { readonly kind: "secret" | "unmarked"; readonly path: string };
 
 type OpenPart = FolderPart & { readonly stream: Pick<TransferStream, "request"> };
 
@@ -60,12 +62,15 @@ interface Version extends FoundFile {
 export async function copyJobFolder(
   tree: StoredTree,
   parts: readonly OpenPart[],
-  { paths, values }: WantedFolder,
+  { paths, mark, values }: WantedFolder,
   progress: { readonly onSize: (bytes: number) => void; readonly onBytes: (bytes: number) => void },
 ): Promise<FolderCopy> {
-  const entries = await chooseEntries(await listVersions(parts), paths);
+  const versions = await listVersions(parts);
+  const entries = await chooseEntries(versions, paths);
   if (entries.length === 0) return { kind: "missing" };
   const files = entries.filter(({ link }) => link === "");
+  const unmarked = mark === undefined ? undefined : findUnmarked(files, versions.get(storedPath(mark))?.[0]);
+  if (unmarked !== undefined) return { kind: "unmarked", path: shownPath(unmarked.path) };
   const bytes = files.reduce((sum, { size }) => sum + size, 0);
   progress.onSize(bytes);
 
@@ -104,6 +109,17 @@ export async function copyJobFolder(
   }
   // A job refers to it later, as to uploaded code.
   return { kind: "stored", id: await builder.end({ isCode: true }), bytes, files: files.length };
+}
+
+/** A named mark vouches for its own folder, into which a link may lead, and for older files. */
+function findUnmarked(files: readonly Version[], mark: Version | undefined): Version | undefined {
+  return (
+    mark &&
+    files.find(
+      ({ pathThere, changedAtMs }) =>
+        changedAtMs > mark.changedAtMs && !isWithin(pathThere, parentPath(mark.pathThere)),
+    )
+  );
 }
 
 /** The versions of each path, of which a gang with separate folders may have several. */

@@ -37,7 +37,7 @@ export function jobFolderCall(stores: Stores): Pick<PeerHandlers, "CopyJobFolder
 
 async function copyFolder(
   stores: Stores,
-  { parts, paths, credentials, others }: CopyJobFolderRequest__Output,
+  { parts, paths, mark, credentials, others }: CopyJobFolderRequest__Output,
   onPhase: (describe: () => string) => void,
   signal: AbortSignal,
 ): Promise<CopyJobFolderReply> {
@@ -61,7 +61,7 @@ async function copyFolder(
   let meter = new ProgressMeter(0);
   const copy = await transfers.copyJobFolder(
     () => Promise.all(parts.map(openPart)),
-    { paths, values: { credentials, others } },
+    { paths, mark, values: { credentials, others } },
     {
       signal,
       onBytes: (bytes) => meter.add(bytes),
@@ -72,7 +72,8 @@ async function copyFolder(
     },
   );
   if (copy.kind === "missing") return { isMissing: true };
-  if (copy.kind === "secret") return { secretPath: copy.path };
+  if (copy.kind !== "stored")
+    return copy.kind === "secret" ? { secretPath: copy.path } : { unmarkedPath: copy.path };
 
   const { id, bytes, files } = copy;
   const sending = new ProgressMeter(bytes);

@@ -21,6 +21,10 @@ export interface CopyJobFolderReply {
    * Instead of `stored`: the path of a file that holds a value.
    */
   'secretPath'?: (string);
+  /**
+   * Instead of `stored`: the path of a file that is newer than `mark`.
+   */
+  'unmarkedPath'?: (string);
 }
 
 /**
@@ -41,4 +45,8 @@ export interface CopyJobFolderReply__Output {
    * Instead of `stored`: the path of a file that holds a value.
    */
   'secretPath': (string);
+  /**
+   * Instead of `stored`: the path of a file that is newer than `mark`.
+   */
+  'unmarkedPath': (string);
 }

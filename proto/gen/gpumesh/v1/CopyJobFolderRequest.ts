@@ -13,6 +13,11 @@ export interface CopyJobFolderRequest {
    */
   'credentials'?: (string)[];
   'others'?: (string)[];
+  /**
+   * The listed path of a named mark. A newer file outside its folder ends the call.
+   */
+  'mark'?: (string);
+  '_mark'?: "mark";
 }
 
 export interface CopyJobFolderRequest__Output {
@@ -26,4 +31,9 @@ export interface CopyJobFolderRequest__Output {
    */
   'credentials': (string)[];
   'others': (string)[];
+  /**
+   * The listed path of a named mark. A newer file outside its folder ends the call.
+   */
+  'mark'?: (string);
+  '_mark'?: "mark";
 }

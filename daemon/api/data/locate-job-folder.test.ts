@@ -1,0 +1,57 @@
+import { expect, it } from "vitest";
+import { parseJobSource } from "../../../model/data/job-source.ts";
+import type { CheckpointRecord } from "../../../model/job/checkpoint.ts";
+import { runningJob } from "../../../state/testing/checkpoint.fixture.ts";
+import { locateJobFolder } from "./locate-job-folder.ts";
+
+/** A job with a marked save in the tree `1…`, which the later snapshot `2…` is guessed to hold too. */
+function start() {
+  const { cluster, job } = runningJob();
+  const labels = { declaredAt: cluster.now, declaredBy: "mark", markPath: "step-5/state.json" } as const;
+  for (const generation of [1, 2]) {
+    cluster.skip(1_000);
+    const parts = [{ id: String(generation).repeat(64), bytes: 1, nodes: ["dev1", "dev2"] }];
+    const snapshot = { generation, kind: "quiet" } as const;
+    const step: CheckpointRecord = {
+      name: `s${generation}`,
+      at: cluster.now,
+      attempt: 1,
+      parts,
+      snapshot,
+      ...labels,
+    };
+    cluster.must({ kind: "noteCheckpoint", at: cluster.now, job, step });
+  }
+  const locate = (folder: string) => {
+    const { parts, checkpoint, mark } = locateJobFolder(
+      cluster.state,
+      cluster.job(job),
+      parseJobSource(`job://1${folder}`)!,
+      cluster.now,
+    );
+    return { from: parts[0]?.files?.checkpoint?.tree?.[0] ?? "results", checkpoint, mark };
+  };
+  return { cluster, job, locate };
+}
+
+it("a save is its first snapshot, whose mark is checked for a folder beside its own", () => {
+  const { locate } = start();
+  expect(locate("@save1/out/step-5")).toEqual({ from: "1", checkpoint: 1 });
+  expect(locate("/out")).toEqual({ from: "1", checkpoint: 1 });
+  expect(locate("/out/best")).toEqual({ from: "1", checkpoint: 1, mark: "out/step-5/state.json" });
+});
+
+it("a cancelled job gives its last declared save for its checkpoint directory, and else its results", () => {
+  const { cluster, job, locate } = start();
+  cluster.cancel(job);
+  cluster.stop(job);
+  expect(locate("/out/step-5")).toEqual({ from: "1", checkpoint: 1 });
+  for (const folder of ["/code/out", "/logs", ""]) expect(locate(folder)).toEqual({ from: "results" });
+});
+
+it("a job that has succeeded gives its results", () => {
+  const { cluster, job, locate } = start();
+  cluster.exit(job, "dev1");
+  cluster.stop(job);
+  expect(locate("/out/best")).toEqual({ from: "results" });
+});
