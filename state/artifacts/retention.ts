@@ -37,15 +37,16 @@ export function keepsCode(view: View, job: JobSummary, now: number): boolean {
   return (view.files.copies.has(code.id) && !haveResultsExpired(view, job)) || now < retainedUntil(view, job);
 }
 
-/** The newest, the one with which the job would go on, the last whole save, and those that are kept for the user. */
+/** The newest, the one with which the job would go on, the last whole save, the one that `job://` gives, and those that are kept for the user. */
 export function lastCheckpoints({
   steps = [],
   resumeTest,
 }: JobSummary): ReadonlySet<CheckpointRecord | undefined> {
   const usable = steps.filter(({ verdict }) => verdict !== "skipped");
   const unused = steps.filter((step) => step.unusedBy !== undefined || holdsPassedWeights(step));
+  const numbered = usable.findLast(({ saveNumber }) => saveNumber !== undefined);
   const tested = steps.filter(({ name }) => name === resumeTest?.kept);
-  return new Set([steps.at(-1), usable.at(-1), usable.findLast(isWhole), ...unused, ...tested]);
+  return new Set([steps.at(-1), usable.at(-1), usable.findLast(isWhole), numbered, ...unused, ...tested]);
 }
 
 /** Names an upload of the job that the mesh no longer keeps; null for none. */

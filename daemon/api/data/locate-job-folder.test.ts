@@ -5,7 +5,7 @@ import { runningJob } from "../../../state/testing/checkpoint.fixture.ts";
 import { locateJobFolder } from "./locate-job-folder.ts";
 
 /** A job with a marked save in the tree `1…`, which the later snapshot `2…` is guessed to hold too. */
-function start() {
+function start(more: Partial<CheckpointRecord> = {}) {
   const { cluster, job } = runningJob();
   const labels = { declaredAt: cluster.now, declaredBy: "mark", markPath: "step-5/state.json" } as const;
   for (const generation of [1, 2]) {
@@ -19,6 +19,7 @@ function start() {
       parts,
       snapshot,
       ...labels,
+      ...more,
     };
     cluster.must({ kind: "noteCheckpoint", at: cluster.now, job, step });
   }
@@ -52,6 +53,13 @@ it("a cancelled job gives its last declared save for its checkpoint directory, a
 it("a job that has succeeded gives its results", () => {
   const { cluster, job, locate } = start();
   cluster.exit(job, "dev1");
+  cluster.stop(job);
+  expect(locate("/out/best")).toEqual({ from: "results" });
+});
+
+it("a cancelled job that marks no saves gives its results, and not an old save on notice", () => {
+  const { cluster, job, locate } = start({ declaredBy: "exit" });
+  cluster.cancel(job);
   cluster.stop(job);
   expect(locate("/out/best")).toEqual({ from: "results" });
 });

@@ -10,7 +10,7 @@ import { defined } from "../../../model/defined.ts";
 import { jobId, nodeId } from "../../../model/ids.ts";
 import { formatJobNumber } from "../../../model/job/advised-commands.ts";
 import type { CheckpointRecord } from "../../../model/job/checkpoint.ts";
-import { takesSnapshots, declaredTime } from "../../../model/job/declared-saves.ts";
+import { takesSnapshots, declaredTime, findMarking } from "../../../model/job/declared-saves.ts";
 import { isTerminal, type JobRecord } from "../../../model/job/job.ts";
 import { describeLostFiles } from "../../../model/job/results.ts";
 import type { JobFolderPart } from "../../../proto/gen/gpumesh/v1/JobFolderPart.ts";
@@ -109,7 +109,10 @@ function findFinalSave(
 ): CheckpointRecord | undefined {
   const directory = findCheckpointFolder(job.spec);
   const mayBeCut = job.state.kind !== "succeeded" && directory && isWithin(folder, directory);
-  return mayBeCut ? findNewestSave(steps) : undefined;
+  // Without active marks its newest files may be far ahead of any declared save.
+  return mayBeCut && findMarking(steps) === "active"
+    ? findNewestSave(steps.filter(({ attempt }) => attempt > 0))
+    : undefined;
 }
 
 /** The first snapshot that the job still has of it. */

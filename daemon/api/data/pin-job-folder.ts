@@ -220,7 +220,7 @@ function describeRefusal(
   if (unmarkedPath)
     return new CallError(
       status.FAILED_PRECONDITION,
-      `${unmarkedPath} in ${folder} of ${title} was written after the mark ${mark}, so that folder may hold half a save. Name the folder ${posix.dirname(mark)}, wait for the job's success, or have the program touch $GPUMESH_CHECKPOINT_MARK after all of its writes`,
+      `${unmarkedPath} in ${folder} of ${title} was written after the mark ${mark}, so that folder may hold half a save. Name the folder ${posix.dirname(mark)}, or have the program touch $GPUMESH_CHECKPOINT_MARK after all of its writes. Once the job has ended, ${formatJobSource({ job: formatJobNumber(job), folder: `code/${folder}` })} gives the files as they are`,
     );
   const who = isShared ? "a data set would give it to other users" : `only ${job.submittedBy} gets that file`;
   return new CallError(
