@@ -22,6 +22,9 @@ export class HubOutage extends Error {
   }
 }
 
+/** A firewall in front of the hub answers so for a while, and the hub itself for good. */
+export class HubDenial extends HubOutage {}
+
 /** One repository, as one user reaches it. */
 export interface HubAccess extends HubAddress {
   readonly endpoint: string;
@@ -51,9 +54,8 @@ export function explainReply(access: HubAccess, { statusCode = 0, headers }: Inc
   if (code === "RevisionNotFound")
     return new HubRefusal(`${repo} has no branch, tag or commit ${revision}: see ${page}`);
   if (code === "EntryNotFound") return new HubRefusal(`${hub} no longer has a file of ${repo}: see ${page}`);
-  // A firewall in front of the hub answers so too.
   if (statusCode === 403 && code === undefined)
-    return new HubOutage(
+    return new HubDenial(
       `${hub} answers with status 403; if that lasts, check the permissions of your token`,
     );
   if (statusCode === 401 && token !== undefined)

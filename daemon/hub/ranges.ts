@@ -1,6 +1,13 @@
 import type { HubFile } from "../../model/data/hub-files.ts";
 import { errorMessage } from "../../runtime/errors.ts";
-import { explainReply, HubOutage, HubRefusal, locateRepository, type HubAccess } from "./faults.ts";
+import {
+  explainReply,
+  HubOutage,
+  HubRefusal,
+  locateRepository,
+  type HubAccess,
+  HubDenial,
+} from "./faults.ts";
 import { follow } from "./repository.ts";
 
 /** Then the caller waits before it tries again. */
@@ -37,7 +44,9 @@ export class RemoteFile {
         if (error instanceof HubRefusal || (error instanceof HubOutage && error.waitMs !== undefined))
           throw error;
         if (fruitless >= FRUITLESS_TRIES_MAX)
-          throw new HubOutage(`${this.#file.path}: ${errorMessage(error)}`);
+          throw error instanceof HubDenial
+            ? error
+            : new HubOutage(`${this.#file.path}: ${errorMessage(error)}`);
       }
   }
 

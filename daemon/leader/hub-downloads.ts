@@ -24,6 +24,7 @@ export const AT_ONCE_MAX = 4;
 const BACKOFF = { firstMs: 1_000, maxMs: 60_000 };
 /** A node keeps its download through so many failures in a row, because another one would begin anew. */
 const NODE_FAILURES_MAX = 5;
+export const DENIALS_MAX = 10;
 
 export interface HubDownloadsOptions {
   readonly store: Store;
@@ -45,6 +46,8 @@ interface Download {
   /** By `performance.now`. */
   dueAtMs: number;
   readonly failures: Map<NodeId | null, number>;
+  /** The refusals so far that may pass. */
+  denials: number;
   /** For users. */
   status: string;
 }
@@ -111,6 +114,7 @@ export class HubDownloads {
       const download = this.#downloads.getOrInsertComputed(key, () => ({
         running: null,
         dueAtMs: 0,
+        denials: 0,
         failures: new Map(),
         status: `${AT_ONCE_MAX} other downloads come first`,
       }));
@@ -127,13 +131,15 @@ export class HubDownloads {
     try {
       download.status = "";
       node = chooseNode(await askHubNodes(store.view(), peers, job.spec, data), hub.bytes, download.failures);
-      const { stored, refusal, outage, waitMs } = await this.#call(node, need, signal, (text) => {
+      const { stored, refusal, mayPass, outage, waitMs } = await this.#call(node, need, signal, (text) => {
         download.status = `${text}, on ${node}`;
       });
       if (stored) {
         const content = { id: stored.id, bytes: stored.bytes, nodes: [node], tree: true } as const;
         await store.propose({ kind: "noteDownload", at: now(), key: hub.key, content });
       } else if (refusal !== undefined) {
+        if (mayPass && ++download.denials < DENIALS_MAX) throw new Error(refusal);
+        download.denials = 0;
         // The next job may have a better token.
         await store.propose({
           kind: "failDownload",

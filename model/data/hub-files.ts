@@ -23,8 +23,7 @@ export function chooseFiles({ include = [], exclude = [] }: HubPatterns): (path:
 
 function matchAny(patterns: readonly string[]): (path: string) => boolean {
   const matchers = patterns
-    .map((pattern) => pattern.replace(/\/$/, ""))
-    .flatMap((pattern) => [pattern, `${pattern}/*`])
+    .flatMap((pattern) => (pattern.endsWith("/") ? [`${pattern}*`] : [pattern, `${pattern}/*`]))
     .map((pattern) => nameMatcher(flatten(pattern)));
   return (path) => matchers.some((matches) => matches(flatten(path)));
 }

@@ -108,6 +108,13 @@ it("refuses a file that is wrong each time", async () => {
   });
 });
 
+it("tells a lasting 403 from an outage", async () => {
+  hub.faults.push(
+    ...Array.from({ length: 3 }, () => ({ kind: "status", status: 403, url: "config.json" }) as const),
+  );
+  expect(await download()).toMatchObject({ kind: "denied" });
+});
+
 it("gets no byte without access", async () => {
   expect(await download({ token: "ben" })).toEqual({
     kind: "refused",
@@ -117,7 +124,7 @@ it("gets no byte without access", async () => {
 });
 
 it("takes the files that patterns choose", async () => {
-  const chosen = await download({ include: ["*.json", "*.txt", "empty"], exclude: ["e*"] });
+  const chosen = await download({ include: ["*.json", "*.txt", "empty"], exclude: ["e*", "c*/"] });
   expect(Object.keys(read(chosen))).toEqual(["config.json", "ü/a b#?.txt"]);
   for (const folder of ["ü/", "ü"])
     expect(Object.keys(read(await download({ include: [folder] })))).toEqual(["ü/a b#?.txt"]);

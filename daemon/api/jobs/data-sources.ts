@@ -81,9 +81,9 @@ export class SourcePinner {
       ({ name, value }) => name === "HF_ENDPOINT" && !value.includes("$"),
     )?.value;
     const { endpoint } = parseHubLogin(earlier?.endpoint ?? (ofJob || own.endpoint), undefined);
-    // Another user may have chosen the mirror of a job that runs again.
-    const isChosenByCaller = earlier === undefined || endpoint === own.endpoint;
-    return { endpoint, token: (isChosenByCaller ? own.token : undefined) ?? earlier?.token };
+    // Another user may have chosen the mirror in a job file, or of a job that runs again.
+    const isWithheld = own.token !== undefined && endpoint !== own.endpoint;
+    return { endpoint, token: (isWithheld ? undefined : own.token) ?? earlier?.token, isWithheld };
   }
 
   /** A secret of the whole mesh is nobody's own token. */

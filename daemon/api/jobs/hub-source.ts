@@ -23,7 +23,10 @@ const questions = new SlowWork<JobData>();
 const lists = new Map<string, HubSnapshot>();
 
 /** The hub as a submitter reaches it. */
-export type HubLogin = Pick<HubAccess, "endpoint" | "token">;
+export interface HubLogin extends Pick<HubAccess, "endpoint" | "token"> {
+  /** The submitter has a token, but for another endpoint. */
+  readonly isWithheld?: boolean;
+}
 
 /** Throws a CallError for values that no request could carry. */
 export function parseHubLogin(endpoint: string | undefined, token: string | undefined): HubLogin {
@@ -58,7 +61,7 @@ export async function pinHubSource(
     const pinned = await retrying(() => askHub(asked, login, signal), onProgress, signal).catch(
       (error: unknown) => {
         if (!(error instanceof HubRefusal || error instanceof HubOutage)) throw error;
-        const advice = error instanceof HubOutage ? adviseOnOutage(error) : "";
+        const advice = error instanceof HubOutage ? adviseOnOutage(error) : adviseOnToken(login);
         throw new CallError(status.FAILED_PRECONDITION, `${data.from}: ${error.message}${advice}`);
       },
     );
@@ -115,6 +118,12 @@ async function retrying<T>(
       onProgress(`${message}; next try at ${formatInstant(Date.now() + waitMs)}`);
       await sleep(waitMs, undefined, { signal });
     }
+}
+
+function adviseOnToken({ endpoint, isWithheld }: HubLogin): string {
+  return isWithheld
+    ? `. Your present token was not sent, because it is for another endpoint; to send it: export HF_ENDPOINT=${endpoint}`
+    : "";
 }
 
 function adviseOnOutage({ waitMs }: HubOutage): string {

@@ -13,7 +13,7 @@ import {
   type Entry,
   type FileEntry,
 } from "../../../transfer/manifest.ts";
-import { HubOutage, HubRefusal, type HubAccess } from "../../hub/faults.ts";
+import { HubOutage, HubRefusal, type HubAccess, HubDenial } from "../../hub/faults.ts";
 import { RemoteFile } from "../../hub/ranges.ts";
 import { listChosenFiles } from "../../hub/repository.ts";
 import type { CallContext } from "../../workers/worker-calls.ts";
@@ -39,7 +39,7 @@ export interface HubDownload extends HubPatterns {
 
 export type HubOutcome =
   | { readonly kind: "done"; readonly id: string; readonly bytes: number }
-  | { readonly kind: "refused"; readonly reason: string }
+  | { readonly kind: "refused" | "denied"; readonly reason: string }
   | { readonly kind: "outage"; readonly reason: string; readonly waitMs: number | undefined };
 
 /** The manifest keeps the hub's checksums, so that the next commit needs only its changed files. */
@@ -71,6 +71,7 @@ export async function downloadFromHub(
     return { kind: "done", id, bytes: files.reduce((sum, { size }) => sum + size, 0) };
   } catch (error) {
     if (error instanceof HubRefusal) return { kind: "refused", reason: error.message };
+    if (error instanceof HubDenial) return { kind: "denied", reason: error.message };
     if (error instanceof HubOutage) return { kind: "outage", reason: error.message, waitMs: error.waitMs };
     throw error;
   }

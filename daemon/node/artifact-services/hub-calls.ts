@@ -67,7 +67,7 @@ async function download(
       { signal, onBytes },
     );
     if (outcome.kind === "done") return { stored: { id: outcome.id, bytes: outcome.bytes } };
-    if (outcome.kind === "refused") return { refusal: outcome.reason };
+    if (outcome.kind !== "outage") return { refusal: outcome.reason, mayPass: outcome.kind === "denied" };
     return { outage: outcome.reason, ...(outcome.waitMs !== undefined && { waitMs: outcome.waitMs }) };
   } catch (error) {
     if (isDiskFull(error)) space.askForEviction({ part: name, bytes: meter.bytesLeft });

@@ -119,15 +119,13 @@ it.each([
   await expect(submit(data, secrets)).rejects.toThrow(message);
 });
 
-it("asks the mirror that the job's own variable names", async () => {
-  const job = {
-    command: "true",
-    env: { HF_ENDPOINT: "http://127.0.0.1:1" },
-    data: [{ name: "m", from: "hf://org/llm" }],
-  };
-  await expect(
-    mesh.client.submit(JSON.stringify(job), { secrets: { HF_ENDPOINT: hub.url } }),
-  ).rejects.toThrow("cannot reach 127.0.0.1:1");
+it("asks the mirror that the job's own variable names, without a token for another one", async () => {
+  const job = { command: "true", env: { HF_ENDPOINT: hub.url }, data: [{ name: "m", from: "hf://org/llm" }] };
+  const secrets = { HF_ENDPOINT: "http://127.0.0.1:1", HF_TOKEN: "hf_for_another" };
+  await expect(mesh.client.submit(JSON.stringify(job), { secrets })).rejects.toThrow(
+    `export HF_ENDPOINT=${hub.url}`,
+  );
+  expect(hub.requests.map(({ token }) => token)).not.toContain(secrets.HF_TOKEN);
 });
 
 it("waits out a rate limit that is longer than a call", async () => {

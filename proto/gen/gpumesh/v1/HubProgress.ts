@@ -27,11 +27,16 @@ export interface HubProgress {
    * With `outage`: the hub limits the rate of requests for so long.
    */
   'waitMs'?: (number | string | Long);
+  /**
+   * With `refusal`: it counts only if it lasts.
+   */
+  'mayPass'?: (boolean);
   '_text'?: "text";
   '_stored'?: "stored";
   '_refusal'?: "refusal";
   '_outage'?: "outage";
   '_waitMs'?: "waitMs";
+  '_mayPass'?: "mayPass";
 }
 
 /**
@@ -58,9 +63,14 @@ export interface HubProgress__Output {
    * With `outage`: the hub limits the rate of requests for so long.
    */
   'waitMs'?: (number);
+  /**
+   * With `refusal`: it counts only if it lasts.
+   */
+  'mayPass'?: (boolean);
   '_text'?: "text";
   '_stored'?: "stored";
   '_refusal'?: "refusal";
   '_outage'?: "outage";
   '_waitMs'?: "waitMs";
+  '_mayPass'?: "mayPass";
 }
