@@ -108,7 +108,7 @@ it("refuses a file that is wrong each time", async () => {
   });
 });
 
-it("tells a lasting 403 from an outage", async () => {
+it("tells a repeated 403 from an outage", async () => {
   hub.faults.push(
     ...Array.from({ length: 3 }, () => ({ kind: "status", status: 403, url: "config.json" }) as const),
   );
