@@ -1,6 +1,6 @@
 import type { CheckpointRecord, SaveHold } from "../model/job/checkpoint.ts";
-import { declaredTime, isDeclared } from "../model/job/declared-saves.ts";
-import type { JobRecord } from "../model/job/job.ts";
+import { declaredTime, isDeclared, findMarking } from "../model/job/declared-saves.ts";
+import type { JobRecord, JobSummary } from "../model/job/job.ts";
 import { findCheckpointFolder, formatJobSource } from "../model/data/job-source.ts";
 import { defined } from "../model/defined.ts";
 import { formatJobNumber } from "../model/job/advised-commands.ts";
@@ -75,4 +75,9 @@ export function withoutExpiredHolds(job: JobRecord, now: number): JobRecord {
   const { saveHolds = [], ...rest } = job;
   const left = saveHolds.filter(({ until }) => until > now);
   return left.length === 0 ? rest : { ...rest, saveHolds: left };
+}
+
+/** Whether the job marks its saves, and may have ended inside one. Without marks, its newest files may be far ahead of any declared save. */
+export function mayEndInSave({ state, steps }: Pick<JobSummary, "state" | "steps">): boolean {
+  return state.kind !== "succeeded" && findMarking(steps) === "active";
 }

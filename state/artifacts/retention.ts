@@ -9,6 +9,7 @@ import type { StateView } from "../state-view.ts";
 import { canHold, isPermanent } from "./placement.ts";
 import { withoutNamedData } from "../../model/data/project-data.ts";
 import { isNamed } from "../../model/data/data-set.ts";
+import { mayEndInSave } from "../numbered-saves.ts";
 
 type View = Pick<StateView, "mesh" | "files" | "nodes" | "cloud">;
 
@@ -38,13 +39,13 @@ export function keepsCode(view: View, job: JobSummary, now: number): boolean {
 }
 
 /** The newest, the one with which the job would go on, the last whole save, the one that `job://` gives, and those that are kept for the user. */
-export function lastCheckpoints({
-  steps = [],
-  resumeTest,
-}: JobSummary): ReadonlySet<CheckpointRecord | undefined> {
+export function lastCheckpoints(job: JobSummary): ReadonlySet<CheckpointRecord | undefined> {
+  const { steps = [], resumeTest } = job;
   const usable = steps.filter(({ verdict }) => verdict !== "skipped");
   const unused = steps.filter((step) => step.unusedBy !== undefined || holdsPassedWeights(step));
-  const numbered = usable.findLast(({ saveNumber }) => saveNumber !== undefined);
+  const numbered = mayEndInSave(job)
+    ? usable.findLast(({ saveNumber }) => saveNumber !== undefined)
+    : undefined;
   const tested = steps.filter(({ name }) => name === resumeTest?.kept);
   return new Set([steps.at(-1), usable.at(-1), usable.findLast(isWhole), numbered, ...unused, ...tested]);
 }

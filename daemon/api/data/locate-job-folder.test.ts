@@ -63,3 +63,16 @@ it("a cancelled job that marks no saves gives its results, and not an old save o
   cluster.stop(job);
   expect(locate("/out/best")).toEqual({ from: "results" });
 });
+
+it("refuses the checkpoint directory of a job that was cancelled inside its first save", () => {
+  const { cluster, job } = runningJob();
+  const parts = [{ id: "1".repeat(64), bytes: 1, nodes: ["dev1", "dev2"] }];
+  const snapshot = { generation: 1, kind: "quiet" } as const;
+  const step = { name: "half", at: cluster.now, attempt: 1, parts, snapshot, marking: "active" } as const;
+  cluster.must({ kind: "noteCheckpoint", at: cluster.now, job, step });
+  cluster.cancel(job);
+  cluster.stop(job);
+  expect(() =>
+    locateJobFolder(cluster.state, cluster.job(job), { job: "1", folder: "out" }, cluster.now),
+  ).toThrow("give job://1/code/out");
+});

@@ -10,7 +10,7 @@ import { defined } from "../../../model/defined.ts";
 import { jobId, nodeId } from "../../../model/ids.ts";
 import { formatJobNumber } from "../../../model/job/advised-commands.ts";
 import type { CheckpointRecord } from "../../../model/job/checkpoint.ts";
-import { takesSnapshots, declaredTime, findMarking } from "../../../model/job/declared-saves.ts";
+import { takesSnapshots, declaredTime } from "../../../model/job/declared-saves.ts";
 import { isTerminal, type JobRecord } from "../../../model/job/job.ts";
 import { describeLostFiles } from "../../../model/job/results.ts";
 import type { JobFolderPart } from "../../../proto/gen/gpumesh/v1/JobFolderPart.ts";
@@ -18,7 +18,7 @@ import { locatedCheckpoint } from "../../../state/artifacts/holders.ts";
 import { CatalogueLookup } from "../../../state/artifacts/lookup.ts";
 import { describeWriter } from "../../../state/files/inputs.ts";
 import { resultParts } from "../../../state/files/results.ts";
-import { isReadableSave } from "../../../state/numbered-saves.ts";
+import { isReadableSave, mayEndInSave } from "../../../state/numbered-saves.ts";
 import type { StateView } from "../../../state/state-view.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import type { Store } from "../../state-store/store.ts";
@@ -108,11 +108,14 @@ function findFinalSave(
   { folder }: JobSource,
 ): CheckpointRecord | undefined {
   const directory = findCheckpointFolder(job.spec);
-  const mayBeCut = job.state.kind !== "succeeded" && directory && isWithin(folder, directory);
-  // Without active marks its newest files may be far ahead of any declared save.
-  return mayBeCut && findMarking(steps) === "active"
-    ? findNewestSave(steps.filter(({ attempt }) => attempt > 0))
-    : undefined;
+  if (!mayEndInSave(job) || !directory || !isWithin(folder, directory)) return undefined;
+  const save = findNewestSave(steps.filter(({ attempt }) => attempt > 0));
+  if (save !== undefined) return save;
+  const name = formatJobNumber(job);
+  const asTheyAre = formatJobSource({ job: name, folder: `code/${folder}` });
+  throw refusal(
+    `job ${name} has no marked save of its own, and may have left half of one; for its files as they are, give ${asTheyAre}`,
+  );
 }
 
 /** The first snapshot that the job still has of it. */
