@@ -24,7 +24,8 @@ export const AT_ONCE_MAX = 4;
 const BACKOFF = { firstMs: 1_000, maxMs: 60_000 };
 /** A node keeps its download through so many failures in a row, because another one would begin anew. */
 const NODE_FAILURES_MAX = 5;
-export const DENIALS_MAX = 10;
+/** A refusal that may pass counts once it has met every try for so long. */
+export const DENIED_MS_MAX = 600_000;
 
 export interface HubDownloadsOptions {
   readonly store: Store;
@@ -46,8 +47,9 @@ interface Download {
   /** By `performance.now`. */
   dueAtMs: number;
   readonly failures: Map<NodeId | null, number>;
-  /** The refusals so far that may pass. */
-  denials: number;
+  tries: number;
+  /** By user, and by `performance.now`. */
+  readonly deniedSinceMs: Map<string, number>;
   /** For users. */
   status: string;
 }
@@ -84,21 +86,20 @@ export class HubDownloads {
     const needs = [...view.waitingWithHubData()].flatMap((job) =>
       (job.spec.data ?? []).flatMap((data) => (data.hub ? { job, data, hub: data.hub } : [])),
     );
-    const [commands, missing] = [[] as NoteDownload[], new Map<string, Need>()];
+    const [commands, missing] = [[] as NoteDownload[], new Map<string, readonly Need[]>()];
     for (const [key, same] of Map.groupBy(needs, ({ hub }) => hub.key)) {
-      const first = same.reduce((a, b) => (b.job.id < a.job.id ? b : a));
-      const content =
-        findDownload(view, (same.find(({ data }) => data.content) ?? first).data, now()) ?? null;
+      const known = same.find(({ data }) => data.content) ?? same[0];
+      const content = (known && findDownload(view, known.data, now())) ?? null;
       if (same.some(({ data }) => data.content?.id !== content?.id))
         commands.push({ kind: "noteDownload", at: now(), key, content });
-      else if (content === null) missing.set(key, first);
+      else if (content === null) missing.set(key, same);
     }
     this.#dispatch(missing);
     this.#nextLookAtMs = beganMs + LOOK_SHARE * (performance.now() - beganMs);
     await Promise.all(commands.map((command) => store.propose(command)));
   }
 
-  #dispatch(missing: ReadonlyMap<string, Need>): void {
+  #dispatch(missing: ReadonlyMap<string, readonly Need[]>): void {
     for (const [key, { running }] of this.#downloads)
       if (!missing.has(key)) {
         running?.abort();
@@ -110,16 +111,22 @@ export class HubDownloads {
         .values()
         .filter(({ running }) => running)
         .toArray().length;
-    for (const [key, need] of missing) {
+    for (const [key, needs] of missing) {
       const download = this.#downloads.getOrInsertComputed(key, () => ({
         running: null,
         dueAtMs: 0,
-        denials: 0,
+        tries: 0,
+        deniedSinceMs: new Map(),
         failures: new Map(),
         status: `${AT_ONCE_MAX} other downloads come first`,
       }));
-      if (download.running === null && download.dueAtMs <= performance.now() && free-- > 0)
-        void this.#try(download, need);
+      if (download.running !== null || download.dueAtMs > performance.now() || free-- <= 0) continue;
+      // Users take turns, each with the token of their newest job, so that a bad token holds up nobody else.
+      const ofUsers = new Map(
+        needs.toSorted((a, b) => a.job.id - b.job.id).map((need) => [need.job.submittedBy, need]),
+      );
+      const need = [...ofUsers.values()][download.tries++ % ofUsers.size];
+      if (need !== undefined) void this.#try(download, need);
     }
   }
 
@@ -127,6 +134,7 @@ export class HubDownloads {
     const { store, peers, now, log } = this.#options;
     const { job, data, hub } = need;
     const { signal } = (download.running = new AbortController());
+    const beganMs = performance.now();
     let node: NodeId | null = null;
     try {
       download.status = "";
@@ -134,13 +142,16 @@ export class HubDownloads {
       const { stored, refusal, mayPass, outage, waitMs } = await this.#call(node, need, signal, (text) => {
         download.status = `${text}, on ${node}`;
       });
+      // A try that long has brought bytes.
+      if (performance.now() - beganMs > BACKOFF.maxMs) download.deniedSinceMs.clear();
       if (stored) {
         const content = { id: stored.id, bytes: stored.bytes, nodes: [node], tree: true } as const;
         await store.propose({ kind: "noteDownload", at: now(), key: hub.key, content });
       } else if (refusal !== undefined) {
-        if (mayPass && ++download.denials < DENIALS_MAX) throw new Error(refusal);
-        download.denials = 0;
-        // The next job may have a better token.
+        const sinceMs = mayPass
+          ? download.deniedSinceMs.getOrInsert(job.submittedBy, performance.now())
+          : -Infinity;
+        if (performance.now() - sinceMs < DENIED_MS_MAX) throw new Error(refusal);
         await store.propose({
           kind: "failDownload",
           at: now(),

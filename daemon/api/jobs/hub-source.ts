@@ -61,8 +61,11 @@ export async function pinHubSource(
     const pinned = await retrying(() => askHub(asked, login, signal), onProgress, signal).catch(
       (error: unknown) => {
         if (!(error instanceof HubRefusal || error instanceof HubOutage)) throw error;
-        const advice = error instanceof HubOutage ? adviseOnOutage(error) : adviseOnToken(login);
-        throw new CallError(status.FAILED_PRECONDITION, `${data.from}: ${error.message}${advice}`);
+        const advice = error instanceof HubOutage ? adviseOnOutage(error) : "";
+        throw new CallError(
+          status.FAILED_PRECONDITION,
+          `${data.from}: ${error.message}${advice}${/token/i.test(error.message) ? adviseOnToken(login) : ""}`,
+        );
       },
     );
     const content = findDownload(storeOf(context).view(), pinned, context.now());
@@ -122,7 +125,7 @@ async function retrying<T>(
 
 function adviseOnToken({ endpoint, isWithheld }: HubLogin): string {
   return isWithheld
-    ? `. Your present token was not sent, because it is for another endpoint; to send it: export HF_ENDPOINT=${endpoint}`
+    ? `. The job names this endpoint, and your shell does not, so your token was not sent. Only if you trust that host: export HF_ENDPOINT=${endpoint}`
     : "";
 }
 

@@ -1,0 +1,51 @@
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { TestCluster } from "../../state/testing/cluster.fixture.ts";
+import { DENIED_MS_MAX, HubDownloads, type HubDownloadsOptions } from "./hub-downloads.ts";
+
+const hub = { endpoint: "https://hub.example.com", commit: "c".repeat(40), key: "k", files: 1, bytes: 9 };
+const DENIAL = { refusal: "status 403", mayPass: true };
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+/** Each user has a job whose revision is that user's name, so that the node can tell whose token it would have. */
+function start(users: readonly string[], answer: (user: string) => object) {
+  const cluster = new TestCluster();
+  cluster.register("dev1");
+  const jobs = users.map((user) => {
+    const id = cluster.submit({ data: [{ name: "m", from: `hf://org/m@${user}`, hub }] });
+    cluster.state.putJob({ ...cluster.job(id), submittedBy: user });
+    return id;
+  });
+  const peer = {
+    fetchHubStatus(_request: unknown, _options: unknown, reply: (error: null, found: object) => void) {
+      reply(null, { headStart: 0, freeBytes: 99, totalBytes: 99 });
+      return { cancel() {} };
+    },
+    fetchFromHub: ({ from }: { from: string }) =>
+      Object.assign([answer(from.replace(/.*@/, ""))], { cancel() {} }),
+  };
+  const store = { view: () => cluster.state, propose: async (command: never) => cluster.apply(command) };
+  const options = { store, peers: { connection: () => ({ peer }) }, now: () => cluster.now, log() {} };
+  const downloads = new HubDownloads(options as unknown as HubDownloadsOptions);
+  const look = () =>
+    jobs
+      .map((id) => cluster.job(id))
+      .map(({ state, spec }) => (spec.data?.[0]?.content ? "has it" : state.kind));
+  return { look, [Symbol.dispose]: () => downloads.stop() };
+}
+
+it("a token that is denied holds up no other user", async () => {
+  const stored = { id: "1".repeat(64), bytes: 9 };
+  using mesh = start(["ann", "ann", "ben"], (user) => (user === "ben" ? { stored } : DENIAL));
+  await vi.advanceTimersByTimeAsync(3_000);
+  expect(mesh.look()).toEqual(["has it", "has it", "has it"]);
+});
+
+it("a bare 403 fails a user's jobs only if it stays", async () => {
+  using mesh = start(["ann", "ann"], () => DENIAL);
+  await vi.advanceTimersByTimeAsync(DENIED_MS_MAX);
+  expect(mesh.look()).toEqual(["queued", "queued"]);
+  await vi.advanceTimersByTimeAsync(62_000);
+  expect(mesh.look()).toEqual(["failed", "failed"]);
+});
