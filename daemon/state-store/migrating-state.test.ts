@@ -13,6 +13,7 @@ import { checkInvariants } from "../../state/testing/invariants.ts";
 import type { RecordChange } from "../raft/state-machine.ts";
 import { MigratingState } from "./migrating-state.ts";
 import { encodeCommand } from "./store.ts";
+import { awaitsDownload } from "../../model/data/hub.ts";
 
 const MIGRATE: Migrate = { kind: "migrate", at: 1_800_000_000_000 };
 
@@ -56,10 +57,11 @@ function inFormat(format: number, log: readonly Command[]): readonly Command[] {
   });
 }
 
-/** Random logs, and whether a voter flushes or restarts after each entry. The last release has no servers. */
-const logs = histories(60, ["noteReadiness"]).map(({ steps }) => {
+/** Random logs, and whether a voter flushes or restarts after each entry. The last release has no servers, and no hub. */
+const logs = histories(60, ["noteReadiness", "noteDownload", "failDownload"]).map(({ steps }) => {
   const cluster = bringUp();
-  for (const command of drawCommands(cluster, steps)) cluster.apply(command);
+  for (const command of drawCommands(cluster, steps))
+    if (command.kind !== "submitJob" || !awaitsDownload(command.spec)) cluster.apply(command);
   return cluster.log;
 });
 const habits = fc.iterator(fc.constantFrom(null, null, null, "flush" as const, "restart" as const), {
