@@ -77,7 +77,8 @@ export function withoutExpiredHolds(job: JobRecord, now: number): JobRecord {
   return left.length === 0 ? rest : { ...rest, saveHolds: left };
 }
 
-/** Whether the job marks its saves, and may have ended inside one. Without marks, its newest files may be far ahead of any declared save. */
-export function mayEndInSave({ state, steps }: Pick<JobSummary, "state" | "steps">): boolean {
-  return state.kind !== "succeeded" && findMarking(steps) === "active";
+/** Whether the job marks its saves or has promised to, and may have ended inside one. Without marks, its newest files may be far ahead of any declared save. */
+export function mayEndInSave({ state, steps }: JobSummary, promisesMarks = false): boolean {
+  const marking = findMarking(steps);
+  return state.kind !== "succeeded" && (marking === undefined ? promisesMarks : marking === "active");
 }

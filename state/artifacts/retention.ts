@@ -1,6 +1,6 @@
 import { instantAfter } from "../../model/clock-jump.ts";
 import type { CheckpointRecord } from "../../model/job/checkpoint.ts";
-import type { JobSummary } from "../../model/job/job.ts";
+import { type JobSummary, isTerminal } from "../../model/job/job.ts";
 import { resultsKey } from "../../model/job/results.ts";
 import { RETENTION_MS, storedContents } from "../../model/job/retention.ts";
 import { formatInstant } from "../../model/text/instant.ts";
@@ -43,9 +43,10 @@ export function lastCheckpoints(job: JobSummary): ReadonlySet<CheckpointRecord |
   const { steps = [], resumeTest } = job;
   const usable = steps.filter(({ verdict }) => verdict !== "skipped");
   const unused = steps.filter((step) => step.unusedBy !== undefined || holdsPassedWeights(step));
-  const numbered = mayEndInSave(job)
-    ? usable.findLast(({ saveNumber }) => saveNumber !== undefined)
-    : undefined;
+  const numbered =
+    !isTerminal(job.state) || mayEndInSave(job)
+      ? usable.findLast(({ saveNumber }) => saveNumber !== undefined)
+      : undefined;
   const tested = steps.filter(({ name }) => name === resumeTest?.kept);
   return new Set([steps.at(-1), usable.at(-1), usable.findLast(isWhole), numbered, ...unused, ...tested]);
 }

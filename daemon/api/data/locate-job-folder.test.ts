@@ -64,15 +64,13 @@ it("a cancelled job that marks no saves gives its results, and not an old save o
   expect(locate("/out/best")).toEqual({ from: "results" });
 });
 
-it("refuses the checkpoint directory of a job that was cancelled inside its first save", () => {
+it("refuses the checkpoint directory of a job that was cancelled before its first named mark", () => {
   const { cluster, job } = runningJob();
-  const parts = [{ id: "1".repeat(64), bytes: 1, nodes: ["dev1", "dev2"] }];
-  const snapshot = { generation: 1, kind: "quiet" } as const;
-  const step = { name: "half", at: cluster.now, attempt: 1, parts, snapshot, marking: "active" } as const;
-  cluster.must({ kind: "noteCheckpoint", at: cluster.now, job, step });
   cluster.cancel(job);
   cluster.stop(job);
+  const record = cluster.job(job);
+  const spec = { ...record.spec, checkpointMark: "step-*/state.json" };
   expect(() =>
-    locateJobFolder(cluster.state, cluster.job(job), { job: "1", folder: "out" }, cluster.now),
+    locateJobFolder(cluster.state, { ...record, spec }, { job: "1", folder: "out" }, cluster.now),
   ).toThrow("give job://1/code/out");
 });

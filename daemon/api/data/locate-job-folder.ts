@@ -108,13 +108,21 @@ function findFinalSave(
   { folder }: JobSource,
 ): CheckpointRecord | undefined {
   const directory = findCheckpointFolder(job.spec);
-  if (!mayEndInSave(job) || !directory || !isWithin(folder, directory)) return undefined;
+  const { checkpoint, checkpointMark } = job.spec;
+  const promisesMarks = checkpointMark !== undefined || checkpoint?.automatic !== true;
+  if (
+    !mayEndInSave(job, promisesMarks) ||
+    !takesSnapshots(job.spec) ||
+    !directory ||
+    !isWithin(folder, directory)
+  )
+    return undefined;
   const save = findNewestSave(steps.filter(({ attempt }) => attempt > 0));
   if (save !== undefined) return save;
   const name = formatJobNumber(job);
   const asTheyAre = formatJobSource({ job: name, folder: `code/${folder}` });
   throw refusal(
-    `job ${name} has no marked save of its own, and may have left half of one; for its files as they are, give ${asTheyAre}`,
+    `job ${name} may have left half a save, and the mesh has no marked one of it; for its files as they are, give ${asTheyAre}`,
   );
 }
 
