@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { TestCluster } from "../../state/testing/cluster.fixture.ts";
-import { DENIED_MS_MAX, HubDownloads, type HubDownloadsOptions } from "./hub-downloads.ts";
+import { DENIALS_MAX, HubDownloads, type HubDownloadsOptions } from "./hub-downloads.ts";
 
 const hub = { endpoint: "https://hub.example.com", commit: "c".repeat(40), key: "k", files: 1, bytes: 9 };
 const DENIAL = { refusal: "status 403", mayPass: true };
@@ -35,17 +35,17 @@ function start(users: readonly string[], answer: (user: string) => object) {
   return { look, [Symbol.dispose]: () => downloads.stop() };
 }
 
-it("a token that is denied holds up no other user", async () => {
+it("a token that is denied holds up another user for one try", async () => {
   const stored = { id: "1".repeat(64), bytes: 9 };
   using mesh = start(["ann", "ann", "ben"], (user) => (user === "ben" ? { stored } : DENIAL));
-  await vi.advanceTimersByTimeAsync(3_000);
+  await vi.advanceTimersByTimeAsync(61_000);
   expect(mesh.look()).toEqual(["has it", "has it", "has it"]);
 });
 
 it("a bare 403 fails a user's jobs only if it stays", async () => {
   using mesh = start(["ann", "ann"], () => DENIAL);
-  await vi.advanceTimersByTimeAsync(DENIED_MS_MAX);
+  await vi.advanceTimersByTimeAsync((DENIALS_MAX - 1) * 60_000);
   expect(mesh.look()).toEqual(["queued", "queued"]);
-  await vi.advanceTimersByTimeAsync(62_000);
+  await vi.advanceTimersByTimeAsync(5_000);
   expect(mesh.look()).toEqual(["failed", "failed"]);
 });

@@ -24,8 +24,8 @@ export const AT_ONCE_MAX = 4;
 const BACKOFF = { firstMs: 1_000, maxMs: 60_000 };
 /** A node keeps its download through so many failures in a row, because another one would begin anew. */
 const NODE_FAILURES_MAX = 5;
-/** A refusal that may pass counts once it has met every try for so long. */
-export const DENIED_MS_MAX = 600_000;
+/** A refusal that may pass counts once it has met so many tries in a row with one user's token, each after the longest back-off. */
+export const DENIALS_MAX = 10;
 
 export interface HubDownloadsOptions {
   readonly store: Store;
@@ -48,8 +48,8 @@ interface Download {
   dueAtMs: number;
   readonly failures: Map<NodeId | null, number>;
   tries: number;
-  /** By user, and by `performance.now`. */
-  readonly deniedSinceMs: Map<string, number>;
+  /** By user. */
+  readonly denials: Map<string, number>;
   /** For users. */
   status: string;
 }
@@ -116,7 +116,7 @@ export class HubDownloads {
         running: null,
         dueAtMs: 0,
         tries: 0,
-        deniedSinceMs: new Map(),
+        denials: new Map(),
         failures: new Map(),
         status: `${AT_ONCE_MAX} other downloads come first`,
       }));
@@ -134,7 +134,6 @@ export class HubDownloads {
     const { store, peers, now, log } = this.#options;
     const { job, data, hub } = need;
     const { signal } = (download.running = new AbortController());
-    const beganMs = performance.now();
     let node: NodeId | null = null;
     try {
       download.status = "";
@@ -142,16 +141,13 @@ export class HubDownloads {
       const { stored, refusal, mayPass, outage, waitMs } = await this.#call(node, need, signal, (text) => {
         download.status = `${text}, on ${node}`;
       });
-      // A try that long has brought bytes.
-      if (performance.now() - beganMs > BACKOFF.maxMs) download.deniedSinceMs.clear();
+      const denials = mayPass ? (download.denials.get(job.submittedBy) ?? 0) + 1 : 0;
+      download.denials.set(job.submittedBy, denials);
       if (stored) {
         const content = { id: stored.id, bytes: stored.bytes, nodes: [node], tree: true } as const;
         await store.propose({ kind: "noteDownload", at: now(), key: hub.key, content });
-      } else if (refusal !== undefined) {
-        const sinceMs = mayPass
-          ? download.deniedSinceMs.getOrInsert(job.submittedBy, performance.now())
-          : -Infinity;
-        if (performance.now() - sinceMs < DENIED_MS_MAX) throw new Error(refusal);
+      } else if (mayPass && denials < DENIALS_MAX) postpone(download, `${refusal}`, BACKOFF.maxMs, now());
+      else if (refusal !== undefined) {
         await store.propose({
           kind: "failDownload",
           at: now(),

@@ -64,7 +64,7 @@ export async function pinHubSource(
         const advice = error instanceof HubOutage ? adviseOnOutage(error) : "";
         throw new CallError(
           status.FAILED_PRECONDITION,
-          `${data.from}: ${error.message}${advice}${/token/i.test(error.message) ? adviseOnToken(login) : ""}`,
+          `${data.from}: ${error.message}${advice}${/your token|HF_TOKEN/.test(error.message) ? adviseOnToken(login) : ""}`,
         );
       },
     );

@@ -1,6 +1,6 @@
 import { SOURCES_MAX } from "../../../daemon/api/jobs/sweep-attachments.ts";
 import { CONNECTIONS, WRONG_COPIES_MAX } from "../../../daemon/artifacts/trees/hub-download.ts";
-import { AT_ONCE_MAX, DENIED_MS_MAX } from "../../../daemon/leader/hub-downloads.ts";
+import { AT_ONCE_MAX, DENIALS_MAX } from "../../../daemon/leader/hub-downloads.ts";
 import { HUB_FILES_MAX } from "../../../model/data/hub-files.ts";
 import { itStates } from "./stated.ts";
 
@@ -10,5 +10,5 @@ itStates("docs/reference/hub.md", [
   `uses ${CONNECTIONS} connections`,
   `runs ${AT_ONCE_MAX} downloads at a time`,
   `after ${WRONG_COPIES_MAX} wrong copies`,
-  `counts after ${DENIED_MS_MAX / 60_000} minutes`,
+  `counts after ${DENIALS_MAX} tries`,
 ]);
