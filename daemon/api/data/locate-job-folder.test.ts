@@ -65,7 +65,7 @@ it("a cancelled job that marks no saves gives its results, and not an old save o
 });
 
 it("refuses the checkpoint directory of a job that was cancelled before its first named mark", () => {
-  const { cluster, job } = runningJob();
+  const { cluster, job } = start({ declaredBy: "exit" });
   cluster.cancel(job);
   cluster.stop(job);
   const record = cluster.job(job);

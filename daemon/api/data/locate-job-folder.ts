@@ -117,7 +117,8 @@ function findFinalSave(
     !isWithin(folder, directory)
   )
     return undefined;
-  const save = findNewestSave(steps.filter(({ attempt }) => attempt > 0));
+  // A job that has never marked may have trained far beyond a save on notice.
+  const save = mayEndInSave(job) ? findNewestSave(steps.filter(({ attempt }) => attempt > 0)) : undefined;
   if (save !== undefined) return save;
   const name = formatJobNumber(job);
   const asTheyAre = formatJobSource({ job: name, folder: `code/${folder}` });
