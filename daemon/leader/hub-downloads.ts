@@ -143,6 +143,8 @@ export class HubDownloads {
       });
       const denials = mayPass ? (download.denials.get(job.submittedBy) ?? 0) + 1 : 0;
       download.denials.set(job.submittedBy, denials);
+      // A firewall may deny only this node.
+      if (mayPass) download.failures.set(node, (download.failures.get(node) ?? 0) + 1);
       if (stored) {
         const content = { id: stored.id, bytes: stored.bytes, nodes: [node], tree: true } as const;
         await store.propose({ kind: "noteDownload", at: now(), key: hub.key, content });
