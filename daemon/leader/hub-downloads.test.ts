@@ -62,3 +62,9 @@ it("another node takes over from one that is denied", async () => {
   await vi.advanceTimersByTimeAsync((DENIALS_MAX - 1) * 60_000);
   expect(mesh.look()).toEqual(["has it"]);
 });
+
+it("a node that cannot reach the hub does not keep a denied job waiting", async () => {
+  using mesh = start(["ann"], (_, node) => (node === "dev1" ? DENIAL : { outage: "no route" }));
+  await vi.advanceTimersByTimeAsync(2 * DENIALS_MAX * 60_000);
+  expect(mesh.look()).toEqual(["failed"]);
+});

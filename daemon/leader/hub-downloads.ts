@@ -24,7 +24,7 @@ export const AT_ONCE_MAX = 4;
 const BACKOFF = { firstMs: 1_000, maxMs: 60_000 };
 /** A node keeps its download through so many failures in a row, because another one would begin anew. */
 const NODE_FAILURES_MAX = 5;
-/** A refusal that may pass counts once it has met so many tries in a row with one user's token, each after the longest back-off. */
+/** A refusal that may pass counts once it has met so many tries with one user's token, each after the longest back-off. */
 export const DENIALS_MAX = 10;
 
 export interface HubDownloadsOptions {
@@ -141,7 +141,7 @@ export class HubDownloads {
       const { stored, refusal, mayPass, outage, waitMs } = await this.#call(node, need, signal, (text) => {
         download.status = `${text}, on ${node}`;
       });
-      const denials = mayPass ? (download.denials.get(job.submittedBy) ?? 0) + 1 : 0;
+      const denials = (download.denials.get(job.submittedBy) ?? 0) + (mayPass ? 1 : 0);
       download.denials.set(job.submittedBy, denials);
       // A firewall may deny only this node.
       if (mayPass) download.failures.set(node, (download.failures.get(node) ?? 0) + 1);
