@@ -24,8 +24,13 @@ export interface JobFolderPart {
    * The component that wrote them, unless that is the main one.
    */
   'sidecar'?: (string);
+  /**
+   * The job's uploaded code, which comes last. It has the files that the job has neither written nor removed.
+   */
+  'isUpload'?: (boolean);
   '_writtenFromMs'?: "writtenFromMs";
   '_sidecar'?: "sidecar";
+  '_isUpload'?: "isUpload";
 }
 
 /**
@@ -49,6 +54,11 @@ export interface JobFolderPart__Output {
    * The component that wrote them, unless that is the main one.
    */
   'sidecar'?: (string);
+  /**
+   * The job's uploaded code, which comes last. It has the files that the job has neither written nor removed.
+   */
+  'isUpload'?: (boolean);
   '_writtenFromMs'?: "writtenFromMs";
   '_sidecar'?: "sidecar";
+  '_isUpload'?: "isUpload";
 }
