@@ -14,7 +14,7 @@ import { takesSnapshots, declaredTime } from "../../../model/job/declared-saves.
 import { isTerminal, type JobRecord } from "../../../model/job/job.ts";
 import { describeLostFiles } from "../../../model/job/results.ts";
 import type { JobFolderPart } from "../../../proto/gen/gpumesh/v1/JobFolderPart.ts";
-import { locatedCheckpoint, located } from "../../../state/artifacts/holders.ts";
+import { locatedCheckpoint } from "../../../state/artifacts/holders.ts";
 import { CatalogueLookup } from "../../../state/artifacts/lookup.ts";
 import { describeWriter } from "../../../state/files/inputs.ts";
 import { resultParts } from "../../../state/files/results.ts";
@@ -23,7 +23,6 @@ import type { StateView } from "../../../state/state-view.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import type { Store } from "../../state-store/store.ts";
 import { findAny } from "../jobs/find-job.ts";
-import { keepsCode } from "../../../state/artifacts/retention.ts";
 
 /** One version of a job's folder, and the nodes that have it. */
 export interface LocatedFolder {
@@ -73,7 +72,7 @@ export function locateJobFolder(
   const steps = listRetained(view, job, now);
   const isOfEnd = source.checkpoint === undefined && isTerminal(job.state);
   const chosen = isOfEnd ? findFinalSave(steps, job, source) : chooseSave(steps, job, source);
-  if (chosen === undefined) return locateResults(view, job, source, now);
+  if (chosen === undefined) return locateResults(view, job, source);
   const save = locatedCheckpoint(view, chosen);
   const name = formatJobNumber(job);
   const directory = findCheckpointFolder(job.spec);
@@ -171,7 +170,7 @@ function chooseSave(steps: readonly CheckpointRecord[], job: JobRecord, source: 
   );
 }
 
-function locateResults(view: StateView, job: JobRecord, { folder }: JobSource, now: number): LocatedFolder {
+function locateResults(view: StateView, job: JobRecord, { folder }: JobSource): LocatedFolder {
   const name = formatJobNumber(job);
   const all = resultParts(view, job.id);
   if (all.length === 0)
@@ -188,35 +187,13 @@ function locateResults(view: StateView, job: JobRecord, { folder }: JobSource, n
   const inPlace = job.spec.code === undefined ? job.spec.workingDirectory : null;
   return {
     title: `job ${name}`,
-    parts: [...parts, ...(folder === "" ? [] : locateUpload(view, job, now))],
+    parts,
     paths: folder === "" ? ["code"] : [`code/${folder}`, folder],
     ifMissing:
       inPlace === null
         ? `to list its files: gpumesh job files ${name}`
         : `it ran in place, so read its files in ${inPlace}`,
   };
-}
-
-/** Results lack the uploaded files that the job has left as they were, such as a model's config.json. */
-function locateUpload(view: StateView, job: JobRecord, now: number): readonly JobFolderPart[] {
-  const { code } = job.spec;
-  if (!code?.tree || !keepsCode(view, job, now)) return [];
-  const { id, bytes, nodes } = located(view, code);
-  // Nodes serve the files of any tree as those of a checkpoint.
-  const checkpointJson = JSON.stringify({
-    name: "upload",
-    at: job.submittedAt,
-    attempt: 0,
-    parts: [{ id, bytes, nodes }],
-  });
-  return [
-    {
-      files: { checkpoint: { jobId: job.id, tree: id, checkpointJson } },
-      holders: [...nodes],
-      prefix: "code/",
-      isUpload: true,
-    },
-  ];
 }
 
 export function adviseRerun(job: JobRecord): string {

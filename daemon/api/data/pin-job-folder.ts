@@ -96,9 +96,7 @@ async function orderCopy(
   const origin = { job: job.id, source: title, ...(hasSecrets && { hasSecrets }) };
   const writtenOnly = !mayGetUploads(user, job.submittedBy);
   const request = {
-    parts: located.parts
-      .filter(({ isUpload }) => !(isUpload && writtenOnly))
-      .map((part) => withWrittenOnly(part, writtenOnly)),
+    parts: located.parts.map((part) => withWrittenOnly(part, writtenOnly)),
     paths: [...located.paths],
     ...defined({ mark: located.mark }),
     ...(isScreened && values && { credentials: [...values.credentials], others: [...values.others] }),

@@ -9,7 +9,7 @@ import { Interrupted } from "../../../transfer/faults.ts";
 import { BLOCK_BYTES, byPath, shownPath, storedPath, parentPath } from "../../../transfer/manifest.ts";
 import { WINDOW_BYTES, type Grant, type TransferStream } from "../../../transfer/stream.ts";
 import { chooseAmongNodes, type NodeVersion } from "../results/choose-among-nodes.ts";
-import { isShown, type FoundFile, TREE_CHANGES_NAME } from "../results/find-files.ts";
+import { isShown, type FoundFile } from "../results/find-files.ts";
 import { isLog, UnreadableResults } from "../results/made-results.ts";
 import { REBOOT_MARK } from "../results/reboot-mark.ts";
 import { selectFolder } from "../results/select-folder.ts";
@@ -26,7 +26,6 @@ type FolderPart = NodeVersion["part"] & {
   readonly prefix: string;
   /** Listed paths that begin with it are left out. */
   readonly except?: string;
-  readonly isUpload?: boolean;
 };
 
 export type GrantedPart = FolderPart & { readonly source: Grant };
@@ -66,7 +65,7 @@ export async function copyJobFolder(
   { paths, mark, values }: WantedFolder,
   progress: { readonly onSize: (bytes: number) => void; readonly onBytes: (bytes: number) => void },
 ): Promise<FolderCopy> {
-  const versions = groupVersions(await listVersions(parts), storedPath(paths[0] ?? ""));
+  const versions = await listVersions(parts);
   const entries = await chooseEntries(versions, paths);
   if (entries.length === 0) return { kind: "missing" };
   const files = entries.filter(({ link }) => link === "");
@@ -123,14 +122,9 @@ function findUnmarked(files: readonly Version[], mark: Version | undefined): Ver
   );
 }
 
-interface Listing {
-  readonly versions: readonly Version[];
-  /** The paths that the job has removed from its working directory. */
-  readonly removed: ReadonlySet<string>;
-}
-
-async function listVersions(parts: readonly OpenPart[]): Promise<Listing> {
-  const [versions, removed] = [[] as Version[], new Set<string>()];
+/** The versions of each path, of which a gang with separate folders may have several. */
+async function listVersions(parts: readonly OpenPart[]): Promise<ReadonlyMap<string, readonly Version[]>> {
+  const versions: Version[] = [];
   for (const part of parts) {
     const [manifest, prefix] = [await fetchManifest(part.stream), storedPath(part.prefix)];
     for await (const file of listFiles(part.stream)) {
@@ -138,40 +132,12 @@ async function listVersions(parts: readonly OpenPart[]): Promise<Listing> {
         throw new UnreadableResults(
           "they may be truncated, because their node rebooted before it had synced them",
         );
+      if (!isShown(file) || (part.except !== undefined && file.path.startsWith(part.except))) continue;
       const blocks = file.blocks ?? manifest.find(file.path, file)?.blocks;
-      const version = { ...file, path: prefix + file.path, pathThere: file.path, part, blocks };
-      if (file.path === `code/${TREE_CHANGES_NAME}` && file.link === "")
-        for (const path of await readRemoved(version)) removed.add(path);
-      if (isShown(file) && !(part.except !== undefined && file.path.startsWith(part.except)))
-        versions.push(version);
+      versions.push({ ...file, path: prefix + file.path, pathThere: file.path, part, blocks });
     }
   }
-  return { versions, removed };
-}
-
-async function readRemoved(changes: Version): Promise<readonly string[]> {
-  let list = "";
-  for await (const piece of new ReadAhead([changes]).read(changes)) list += piece.toString("latin1");
-  return list.split("\0").flatMap((entry) => (/^[fl]\.\//.test(entry) ? `code${entry.slice(2)}` : []));
-}
-
-/**
- * The versions of each path, of which a gang with separate folders may have several. Uploaded files complete a folder into which the job
- * has written, and never stand for one that it has not.
- */
-function groupVersions(
-  { versions, removed }: Listing,
-  folder: string,
-): ReadonlyMap<string, readonly Version[]> {
-  const written = Map.groupBy(
-    versions.filter(({ part }) => !part.isUpload),
-    ({ path }) => path,
-  );
-  if (!written.keys().some((path) => isWithin(path, folder))) return written;
-  for (const one of versions)
-    if (isWithin(one.path, folder) && !written.has(one.path) && !removed.has(one.path))
-      written.set(one.path, [one]);
-  return written;
+  return Map.groupBy(versions, ({ path }) => path);
 }
 
 /** The files and links of the first path that has any, each with its path in the new tree. */

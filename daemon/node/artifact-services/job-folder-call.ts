@@ -43,7 +43,7 @@ async function copyFolder(
 ): Promise<CopyJobFolderReply> {
   const { mesh, transfers } = stores;
   const openPart = async (part: JobFolderPart__Output) => {
-    const { files, prefix, writtenFromMs: writtenFrom, sidecar, isUpload } = part;
+    const { files, prefix, writtenFromMs: writtenFrom, sidecar } = part;
     const { jobId: job = 0, node = "" } = files ?? {};
     const writer =
       sidecar === undefined ? {} : { sidecar: { main: parts[0]?.files?.jobId ?? job, name: sidecar } };
@@ -54,7 +54,7 @@ async function copyFolder(
       node,
       prefix,
       ...writer,
-      ...defined({ writtenFrom, except, isUpload }),
+      ...defined({ writtenFrom, except }),
       source: await askAnyHolder(stores, part),
     };
   };

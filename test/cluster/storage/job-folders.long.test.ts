@@ -53,19 +53,6 @@ it("a folder of a job's results outlasts that job in a rerun, and under a name",
   expect(logs).toEqual(Array.from({ length: 3 }, () => "w\nweights\n"));
 });
 
-it("a folder of results has the uploaded files that its job has neither replaced nor removed", async () => {
-  const source = await type(
-    `mkdir -p tuned unused; for name in tuned/config tuned/old tuned/w unused/w; do echo uploaded >$name; done; ${RUN} -d --upload -- 'rm tuned/old; echo trained >tuned/w'`,
-  );
-  await type(`gpumesh job wait ${source}`);
-  expect(await type(`${RUN} --data job://${source}/tuned:in -- 'cd in; grep . *'`)).toBe(
-    "config:uploaded\nw:trained",
-  );
-  await expect(type(`${RUN} --data job://${source}/unused -- true`)).rejects.toThrow(
-    "has no files in unused",
-  );
-});
-
 it("an array task is a source, and the tasks and trials that read it get the same files", async () => {
   const array = await finish("--array 0-1", "mkdir out; echo task $GPUMESH_ARRAY_INDEX >out/w");
   await expect(type(`${RUN} --data job://${array}/out -- true`)).rejects.toThrow(`such as ${array}_0`);

@@ -24,13 +24,8 @@ export interface JobFolderPart {
    * The component that wrote them, unless that is the main one.
    */
   'sidecar'?: (string);
-  /**
-   * The job's uploaded code, which comes last. It has the files that the job has neither written nor removed.
-   */
-  'isUpload'?: (boolean);
   '_writtenFromMs'?: "writtenFromMs";
   '_sidecar'?: "sidecar";
-  '_isUpload'?: "isUpload";
 }
 
 /**
@@ -54,11 +49,6 @@ export interface JobFolderPart__Output {
    * The component that wrote them, unless that is the main one.
    */
   'sidecar'?: (string);
-  /**
-   * The job's uploaded code, which comes last. It has the files that the job has neither written nor removed.
-   */
-  'isUpload'?: (boolean);
   '_writtenFromMs'?: "writtenFromMs";
   '_sidecar'?: "sidecar";
-  '_isUpload'?: "isUpload";
 }
