@@ -145,7 +145,8 @@ childProcess.execFile = new Proxy(nativeExecFile, {
   apply(execFile, self, args: [string, string[], object, (error: null) => void]): unknown {
     const process = runningProcess();
     if (process === null) return Reflect.apply(execFile, self, args);
-    return process.environment.soon(() => args[3](null));
+    process.environment.soon(() => args[3](null));
+    return { stdin: null };
   },
 });
 
