@@ -23,6 +23,8 @@ const READS = ALL_CALLS.filter((name) => declarationOf(name).role === "reader" |
 const HTTPS = "over HTTPS";
 const UPLOADED = "an uploaded .env";
 const SERVED = "a job's port";
+/** These ways write the value into a job file of the uploaded folder, which an operator may check out. */
+const IN_UPLOADED_JOB_FILE = ["a job file's secret", "a job preparation"];
 /** Stored secrets that no contributor's job may get, by name. */
 const NOT_FOR_OTHERS = { cloud: "a provider's secret", theirs: "another workspace's secret" };
 
@@ -217,7 +219,15 @@ describe("no value is in", () => {
     const answers = [...(await askAll(caller, calls)), ...(await downloadAll(user))];
     caller.close();
     expect(answers.join()).toContain("cannot log in with");
-    expect(findPlanted(answers, except)).toEqual({});
+    const isCheckout = (answer: string): boolean =>
+      user === "olga" && /^(?:over HTTPS )?ReadJobUpload\b/.test(answer);
+    expect(
+      findPlanted(
+        answers.filter((answer) => !isCheckout(answer)),
+        except,
+      ),
+    ).toEqual({});
+    expect(findPlanted(answers.filter(isCheckout), [...except, ...IN_UPLOADED_JOB_FILE])).toEqual({});
   });
 
   it("a notification", async () => {
