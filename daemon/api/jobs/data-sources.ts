@@ -80,7 +80,7 @@ export class SourcePinner {
     const ofJob = environment.find(
       ({ name, value }) => name === "HF_ENDPOINT" && !value.includes("$"),
     )?.value;
-    const { endpoint } = parseHubLogin(earlier?.endpoint ?? (ofJob || own.endpoint), undefined);
+    const { endpoint } = parseHubLogin(earlier?.endpoint ?? (secrets["HF_ENDPOINT"] || ofJob), undefined);
     // Another user may have chosen the mirror in a job file, or of a job that runs again.
     const isWithheld = own.token !== undefined && endpoint !== own.endpoint;
     return { endpoint, token: (isWithheld ? undefined : own.token) ?? earlier?.token, isWithheld };

@@ -121,7 +121,7 @@ it.each([
 
 it("asks the mirror that the job's own variable names, without a token for another one", async () => {
   const job = { command: "true", env: { HF_ENDPOINT: hub.url }, data: [{ name: "m", from: "hf://org/llm" }] };
-  const secrets = { HF_ENDPOINT: "http://127.0.0.1:1", HF_TOKEN: "hf_for_another" };
+  const secrets = { HF_TOKEN: "hf_for_another" };
   await expect(mesh.client.submit(JSON.stringify(job), { secrets })).rejects.toThrow(
     `export HF_ENDPOINT=${hub.url}`,
   );
