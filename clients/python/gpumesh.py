@@ -918,7 +918,7 @@ def _read_hub_login():
         with contextlib.suppress(FileNotFoundError):
             token = Path(get("HF_TOKEN_PATH") or os.path.join(home, "token")).expanduser().read_text()
     endpoint = get("GPUMESH_HF_ENDPOINT") or get("HF_ENDPOINT")
-    return {name: value for name, value in (("HF_TOKEN", token.strip()), ("HF_ENDPOINT", endpoint)) if value}
+    return {name: value for name, value in (("HF_TOKEN", token.strip()), ("hub.endpoint", endpoint)) if value}
 
 
 def _warn(message):

@@ -3,6 +3,8 @@ import type { Code, JobData, JobSpec } from "../job/job.ts";
 
 export const HUB_SCHEME = "hf://";
 export const HUB_ENDPOINT = "https://huggingface.co";
+/** The key of the submitter's own `HF_ENDPOINT` among a request's secrets. No variable has this name, so no job file can choose it. */
+export const OWN_ENDPOINT_KEY = "hub.endpoint";
 
 /** A repository of the Hugging Face hub, as `hf://[datasets/]ORG/NAME[@REVISION]` names it. */
 export interface HubAddress {

@@ -18,7 +18,7 @@ import { noteWarnings, printFaults } from "../submit/print-faults.ts";
 import { leaveRunning } from "../submit/leave-running.ts";
 import { readChangedVariables } from "./changed-variables.ts";
 import { checkOneJob, jobNamed } from "./choice/job-words.ts";
-import { HUB_SCHEME } from "../../../model/data/hub.ts";
+import { HUB_SCHEME, OWN_ENDPOINT_KEY } from "../../../model/data/hub.ts";
 import { readHubLogin } from "../submit/hub-login.ts";
 
 interface RerunFlags extends JobFlags {
@@ -86,7 +86,7 @@ export function addRerunCommand(group: Command, bind: Bind): void {
 
 /** The mesh gets the caller's token only for a job that reads from the hub. */
 async function findHubLogin(cli: Cli, mesh: Mesh, id: number, set: readonly string[]): Promise<RerunOptions> {
-  const { HF_TOKEN: hubToken, HF_ENDPOINT: hubEndpoint } = readHubLogin(cli.environment);
+  const { HF_TOKEN: hubToken, [OWN_ENDPOINT_KEY]: hubEndpoint } = readHubLogin(cli.environment);
   if ((hubToken ?? hubEndpoint) === undefined) return {};
   const readsHub = [(await mesh.job(id)).specJson, ...set].some((text) => text.includes(HUB_SCHEME));
   return readsHub ? defined({ hubToken, hubEndpoint }) : {};

@@ -1,4 +1,4 @@
-import { HUB_SCHEME } from "../../../model/data/hub.ts";
+import { HUB_SCHEME, OWN_ENDPOINT_KEY } from "../../../model/data/hub.ts";
 import type { JobData, JobSpec } from "../../../model/job/job.ts";
 import type { Principal } from "../../../model/users/principal.ts";
 import { authorityKeyOf, storeOf, type ApiContext } from "../api-context.ts";
@@ -14,7 +14,7 @@ import { parseJobSource } from "../../../model/data/job-source.ts";
 /** What a request says about its sources. */
 export interface SourceRequest {
   readonly requestId: string;
-  /** From the submitter's environment: `HF_TOKEN` and `HF_ENDPOINT`. */
+  /** From the submitter's environment: `HF_TOKEN`, `OWN_ENDPOINT_KEY`, and the values of the job's secrets. */
   readonly secrets: Readonly<Record<string, string | undefined>>;
   /** For a rerun: the earlier job's endpoint, and its token if that is the caller's own. */
   readonly earlier?: { readonly endpoint: string | undefined; readonly token: string | undefined };
@@ -76,11 +76,11 @@ export class SourcePinner {
   }
 
   #chooseLogin({ environment }: JobSpec, { secrets, earlier }: SourceRequest): HubLogin {
-    const own = parseHubLogin(secrets["HF_ENDPOINT"], secrets["HF_TOKEN"] ?? this.#findPersonalToken());
-    const ofJob = environment.find(
-      ({ name, value }) => name === "HF_ENDPOINT" && !value.includes("$"),
-    )?.value;
-    const { endpoint } = parseHubLogin(earlier?.endpoint ?? (secrets["HF_ENDPOINT"] || ofJob), undefined);
+    const own = parseHubLogin(secrets[OWN_ENDPOINT_KEY], secrets["HF_TOKEN"] ?? this.#findPersonalToken());
+    const ofJob =
+      secrets["HF_ENDPOINT"] ??
+      environment.find(({ name, value }) => name === "HF_ENDPOINT" && !value.includes("$"))?.value;
+    const { endpoint } = parseHubLogin(earlier?.endpoint ?? (secrets[OWN_ENDPOINT_KEY] || ofJob), undefined);
     // Another user may have chosen the mirror in a job file, or of a job that runs again.
     const isWithheld = own.token !== undefined && endpoint !== own.endpoint;
     return { endpoint, token: (isWithheld ? undefined : own.token) ?? earlier?.token, isWithheld };

@@ -57,6 +57,7 @@ import { findAddedExport } from "../../../model/job/export.ts";
 import { SourcePinner } from "./data-sources.ts";
 import { openHubToken } from "../../orders/open-secrets.ts";
 import { listSecretOrigins } from "./job-reader.ts";
+import { OWN_ENDPOINT_KEY } from "../../../model/data/hub.ts";
 
 /** Merging into a list takes quadratic time. */
 const SETTINGS_LENGTH_MAX = 32_768;
@@ -210,7 +211,7 @@ async function rerun(
   const token = earlier.submittedBy === user.name ? openHubToken(store.view(), earlier) : undefined;
   const pinned = await new SourcePinner(context, user).pin(followed, {
     requestId,
-    secrets: { HF_TOKEN: hubToken, HF_ENDPOINT: hubEndpoint },
+    secrets: { HF_TOKEN: hubToken, [OWN_ENDPOINT_KEY]: hubEndpoint },
     earlier: { endpoint, token },
   });
   const marked = asRerunOf(store.view(), pinned, earlier);

@@ -105,7 +105,7 @@ it("all trials of a sweep get the commits of its submit", async () => {
 function submit(data: object, secrets = {}) {
   const job = { slotsPerNode: 1, command: "true", data: [{ name: "model", ...data }] };
   return mesh.client.submit(JSON.stringify(job), {
-    secrets: { HF_ENDPOINT: hub.url, HF_TOKEN: TOKEN, ...secrets },
+    secrets: { "hub.endpoint": hub.url, HF_TOKEN: TOKEN, ...secrets },
   });
 }
 
@@ -114,7 +114,7 @@ it.each([
   [{ from: "hf://org/llm@v9" }, {}, "org/llm has no branch, tag or commit v9"],
   [{ from: "hf://org/llm", include: ["*.gguf"] }, {}, "include and exclude choose none of its files"],
   [{ from: "hf://org/llm" }, { HF_TOKEN: "" }, "then set HF_TOKEN, or run hf auth login"],
-  [{ from: "hf://org/llm" }, { HF_ENDPOINT: "http://127.0.0.1:1" }, "cannot reach 127.0.0.1:1"],
+  [{ from: "hf://org/llm" }, { "hub.endpoint": "http://127.0.0.1:1" }, "cannot reach 127.0.0.1:1"],
 ])("refuses %o with %o at the submit", async (data, secrets, message) => {
   await expect(submit(data, secrets)).rejects.toThrow(message);
 });
@@ -126,6 +126,11 @@ it("asks the mirror that the job's own variable names, without a token for anoth
     `export HF_ENDPOINT=${hub.url}`,
   );
   expect(hub.requests.map(({ token }) => token)).not.toContain(secrets.HF_TOKEN);
+});
+
+it("asks the shell's endpoint, although the job takes another one from a variable of the shell", async () => {
+  const words = ["--env", "HF_ENDPOINT=http://127.0.0.1:1/${RUN}", "--", "true"];
+  await expect(run("hf://org/none", words, { RUN: "a" })).rejects.toThrow("has no model org/none");
 });
 
 it("waits out a rate limit that is longer than a call", async () => {

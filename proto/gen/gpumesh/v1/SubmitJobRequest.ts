@@ -22,7 +22,7 @@ export interface SubmitJobRequest {
   'array'?: (string);
   /**
    * The values of secrets that the job file only names, from the environment of the submitting user.
-   * For `hf://` data sets it also has the user's HF_TOKEN and HF_ENDPOINT, which the job itself does not get.
+   * For `hf://` data sets it also has the user's HF_TOKEN, and HF_ENDPOINT as `hub.endpoint`, which the job itself does not get.
    */
   'secrets'?: ({[key: string]: string});
   /**
@@ -77,7 +77,7 @@ export interface SubmitJobRequest__Output {
   'array': (string);
   /**
    * The values of secrets that the job file only names, from the environment of the submitting user.
-   * For `hf://` data sets it also has the user's HF_TOKEN and HF_ENDPOINT, which the job itself does not get.
+   * For `hf://` data sets it also has the user's HF_TOKEN, and HF_ENDPOINT as `hub.endpoint`, which the job itself does not get.
    */
   'secrets': ({[key: string]: string});
   /**
