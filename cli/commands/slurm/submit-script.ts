@@ -132,7 +132,7 @@ export async function prepareScript(
   return {
     jobFile,
     ...attached,
-    ...(mayNameSecret && { secrets: await ownSecrets({ environment }, jobFile) }),
+    ...(mayNameSecret && { secrets: await ownSecrets(cli, jobFile, environment) }),
     isInPlace,
   };
 }

@@ -18,14 +18,15 @@ export async function withCallerSecrets(
   return { jobFile, secrets: { ...(await ownSecrets(cli, jobFile)), ...secrets } };
 }
 
-/** Values from the caller's environment for the secrets that have no value in the job file, and for the hub. */
+/** Values from the caller's environment for the secrets that have no value in the job file, and for the hub. Only the shell itself names the hub's login. */
 export async function ownSecrets(
   cli: Pick<Cli, "environment">,
   jobFile: string,
+  environment = cli.environment,
 ): Promise<Readonly<Record<string, string>>> {
   return {
     ...(jobFile.includes(HUB_SCHEME) && readHubLogin(cli.environment)),
-    ...(await findOpenSecrets(cli, jobFile)),
+    ...(await findOpenSecrets({ environment }, jobFile)),
   };
 }
 

@@ -133,6 +133,13 @@ it("asks the shell's endpoint, although the job takes another one from a variabl
   await expect(run("hf://org/none", words, { RUN: "a" })).rejects.toThrow("has no model org/none");
 });
 
+it("asks the shell's endpoint, although a batch script's env file names another one", async () => {
+  writeFileSync(join(home, "other.env"), "HF_ENDPOINT=http://127.0.0.1:1\n");
+  writeFileSync(join(home, "train.sbatch"), "#!/bin/bash\n#SBATCH -n 1\ntrue\n");
+  const words = ["job", "submit", "train.sbatch", "--data", "hf://org/none", "--env-file", "other.env"];
+  await expect(gpumesh(words)).rejects.toThrow("has no model org/none");
+});
+
 it("waits out a rate limit that is longer than a call", async () => {
   hub.add("org/small").commit({ "config.json": "{}" });
   hub.faults.push({ kind: "rate limit", seconds: 2, url: "org/small" });
