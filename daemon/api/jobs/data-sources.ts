@@ -11,7 +11,7 @@ import { KEPT_OWNER, seal, unsealInMesh } from "../../security/sealing.ts";
 import { pinJobFolder } from "../data/pin-job-folder.ts";
 import { parseJobSource } from "../../../model/data/job-source.ts";
 
-/** What a request says about its sources. */
+/** The fields of a request that pinning needs. */
 export interface SourceRequest {
   readonly requestId: string;
   /** From the submitter's environment: `HF_TOKEN`, `OWN_ENDPOINT_KEY`, and the values of the job's secrets. */

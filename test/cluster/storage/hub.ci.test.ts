@@ -44,7 +44,8 @@ it("one node downloads a gated model while the job is queued, through a change o
     "model.safetensors": weights,
     "original/big.pth": weights.subarray(1),
   });
-  hub.bytesPerSecond = 100_000;
+  // The download outlasts the checks below, also on a slow machine.
+  hub.bytesPerSecond = 10_000;
   const data = "hf://org/llm,exclude=original/";
   const command =
     'cd $GPUMESH_DATA_llm; echo $(ls; cat config.json) $(sha256sum <model.safetensors) "$HF_TOKEN"';
