@@ -12,6 +12,8 @@ export interface Delays {
   readonly wideMedian: number | null;
   readonly all: number | null;
   readonly allMedian: number | null;
+  /** The longest delay of any job, in hours. */
+  readonly longest: number | null;
 }
 
 export interface SharingMetrics extends Delays {
@@ -29,6 +31,7 @@ export const SHARING_ROWS: readonly (readonly [metric: keyof SharingMetrics, tit
   ["wideMedian", "wide jobs: median delay, min"],
   ["all", "all jobs: mean delay, min"],
   ["allMedian", "all jobs: median delay, min"],
+  ["longest", "all jobs: longest delay, h"],
   ["idle", "GPU-hours idle through fragments and reservations, %"],
   ["lost", "work lost to preemption, %"],
 ];
@@ -80,7 +83,9 @@ function summarizeDelays(delays: readonly Delay[], workload: Workload): Delays {
   const [short, shortMedian] = meanAndMedian(counted.filter(({ task }) => task.job.runMs < SHORT_MS));
   const [wide, wideMedian] = meanAndMedian(counted.filter(isWide));
   const [all, allMedian] = meanAndMedian(counted);
-  return { short, shortMedian, wide, wideMedian, all, allMedian };
+  const longestMs = counted.reduce((most, { ms }) => Math.max(most, ms), 0);
+  const longest = counted.length === 0 ? null : rounded(longestMs / SHORT_MS);
+  return { short, shortMedian, wide, wideMedian, all, allMedian, longest };
 }
 
 function meanAndMedian(delays: readonly Delay[]): readonly [number | null, number | null] {
