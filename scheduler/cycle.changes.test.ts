@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import { gpus, runFor, step } from "./cycle.fixture.ts";
 import { nextDue } from "./cycle.ts";
-import { describeTurn } from "./explain/turn.ts";
+import { describeTurn } from "./explain/penalty.ts";
 import { jobId, poolId, type JobId } from "../model/ids.ts";
 import { memberId } from "../model/job/job-array.ts";
 import { requeueOf, type JobChange, type JobUpdate } from "../model/job/job-change.ts";

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { plan } from "./cycle.fixture.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import { TestCluster } from "../state/testing/cluster.fixture.ts";
-import { lagsAt } from "../state/fair-share.ts";
+import { lagsAt } from "../state/queue-order.ts";
 
 const whole = { shape: { kind: "share", gpus: 4, slots: 1 } } as const;
 const HOUR_MS = 3_600_000;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { plan } from "./cycle.fixture.ts";
-import { describeTurn } from "./explain/turn.ts";
+import { describeTurn } from "./explain/penalty.ts";
 import { DEFAULT_POOL } from "../model/ids.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import type { QueueOrder } from "../model/queueing/need.ts";

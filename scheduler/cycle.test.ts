@@ -13,7 +13,7 @@ import type { NodeRecord } from "../model/node/node.ts";
 import type { Quota } from "../model/queueing/quota.ts";
 import { apply } from "../state/apply.ts";
 import { memoryRequestedBy } from "../state/capacity.ts";
-import { lagsAt } from "../state/fair-share.ts";
+import { lagsAt } from "../state/queue-order.ts";
 import { recordsOf, restoreState } from "../state/records.ts";
 import type { StateView } from "../state/state-view.ts";
 import { TestCluster } from "../state/testing/cluster.fixture.ts";

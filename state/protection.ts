@@ -1,5 +1,6 @@
 import {
   AT_MARK_MS,
+  UNSAVED_DURING_WAIT_MS_MAX,
   UNSAVED_MS_MAX,
   lastDeclaredAt,
   saysItResumes,
@@ -7,7 +8,7 @@ import {
 } from "../model/job/declared-saves.ts";
 import { needsServer } from "../model/job/server.ts";
 import { activeAttempt, priorityPoints, type JobRecord, type JobSpec } from "../model/job/job.ts";
-import { findReturnTime, hasShortLimit, SHORT_MS_MAX } from "../model/job/short-job.ts";
+import { SHORT_MS_MAX } from "../model/job/short-job.ts";
 import { isDetachedShell, listPreemptors, type PreemptionRule } from "../model/job/preemption.ts";
 import { declaresSaveOnNotice } from "../model/job/saves-on-notice.ts";
 import { stopGraceMs } from "../model/job/time-limits.ts";
@@ -15,7 +16,7 @@ import { memoize } from "../model/memoize.ts";
 import { fairPreemptionOf } from "../model/pool/pool-rules.ts";
 import { gpusNeeded, ownerOf } from "../model/queueing/need.ts";
 import { describeProblem } from "./checkpoint-warnings.ts";
-import { stopCostMs, isPreemptible, isPreemptibleBy, ranUntil } from "./preemption.ts";
+import { stopCostMs, isPreemptibleBy, ranUntil } from "./preemption.ts";
 import { letsSmallerGo } from "./queue-order.ts";
 import type { StateView } from "./state-view.ts";
 import { isSidecar, mainId, asInPool, listPools } from "../model/job/components.ts";
@@ -59,7 +60,7 @@ export function whyProtected(
   if (needsServer(job, victim.id)) return { why: "is its server" };
   if (isSidecar(victim)) return { why: "is preempted only with its whole job" };
   if (rule === "priority") return isPreemptibleBy(victim, job) ? null : { why: "is as urgent" };
-  if (rule === "backfill") return whyNotReclaimed(victim, job, now);
+  if (rule === "backfill") return backfillsFor(victim, job) ? null : { why: "is not on its reservation" };
   if ((victim.spec.sidecars ?? job.spec.sidecars) === undefined)
     return whyNotForEqual(view, victim, job, rule, now);
   const whys = listPools(victim.spec)
@@ -78,38 +79,16 @@ function whyNotForEqual(
 ): Protection | null {
   const never = whyNeverPreempted(victim, now);
   if (never !== null) return { why: never };
-  if (rule === "longJob") {
-    if (ownerOf(victim) !== ownerOf(job) || !letsSmallerGo(view, victim))
-      return { why: "does not go behind it" };
-    // Every pool has this rule, but only a fair one has a minimum run time.
-    if (fairPreemptionOf(view.mesh, victim.spec.pool) === undefined)
-      return isLongRunner(victim) ? whyUnsaved(victim, now) : { why: "is no long job" };
-  }
+  if (rule === "longJob" && (ownerOf(victim) !== ownerOf(job) || !letsSmallerGo(view, victim)))
+    return { why: "does not go behind it" };
   const why = whyNotFor(victim, job, rule);
-  return why === null ? whyNotYet(view, victim, now) : { why };
-}
-
-/** Backfill has no protection from its lender, except for the time that a short job has from its victim. */
-function whyNotReclaimed(job: JobRecord, lender: JobRecord, now: number): Protection | null {
-  if (!backfillsFor(job, lender)) return { why: "is not on its reservation" };
-  const until = findReturnTime(lender, job);
-  if (until === undefined) return null;
-  if (hasShortLimit(job)) return { why: "ends within an hour" };
-  return now < until ? { why: "is within its time as a short job", until } : null;
+  return why === null ? whyNotYet(view, victim, now, job.queuedFrom) : { why };
 }
 
 /** The part of `whyProtected` that holds for each fair rule but backfill, whichever job waits. */
 export function whyProtectedFromAll(view: View, victim: JobRecord, now: number): Protection | null {
   const why = whyNeverPreempted(victim, now);
-  return why === null ? whyNotYet(view, victim, now) : { why };
-}
-
-/** Whether much smaller jobs of its owner may preempt the job in any pool: it resumes, and has no time limit. */
-export function isLongRunner(job: JobRecord): boolean {
-  const { state, spec } = job;
-  if (state.kind !== "running" || spec.maxRunSeconds !== undefined || spec.deadline !== undefined)
-    return false;
-  return isPreemptible(job) && saysItResumes(job) && spec.component === undefined;
+  return why === null ? whyNotYet(view, victim, now, -Infinity) : { why };
 }
 
 /** From when (Unix ms) the queued job may preempt its equals, other than backfill. */
@@ -214,17 +193,24 @@ function whyNotFor(victim: JobRecord, job: JobRecord, rule: PreemptionRule): str
   return rule === "consolidation" && gpusNeeded(victim.spec) >= gpusNeeded(job.spec) ? "is as wide" : null;
 }
 
-function whyNotYet(view: View, job: JobRecord, now: number): Protection | null {
+function whyNotYet(view: View, job: JobRecord, now: number, waitsSince: number): Protection | null {
   const until = protectedUntil(view, job, now);
   if (until === null) return { why: "is in a pool without preemption: fair" };
   if (now < until || job.state.kind !== "running") return { why: "is within its minimum run time", until };
-  return whyUnsaved(job, now);
+  return whyUnsaved(job, now, waitsSince);
 }
 
-/** Null if the running job saves on notice, or has just marked a save. */
-export function whyUnsaved(job: JobRecord, now: number): Protection | null {
+/**
+ * Null if the running job saves on notice, or has lately marked a save. Several victims seldom mark at the same time,
+ * so a mark that came during the wait counts for longer.
+ *
+ * @param waitsSince since when (Unix ms) the job that would preempt it is queued
+ */
+export function whyUnsaved(job: JobRecord, now: number, waitsSince = now): Protection | null {
   if (declaresSaveOnNotice(job.spec)) return null;
-  const ageMsMax = stopsOnlyAtMark(job.spec) ? AT_MARK_MS : UNSAVED_MS_MAX;
+  const ageMsMax = stopsOnlyAtMark(job.spec)
+    ? AT_MARK_MS
+    : Math.min(UNSAVED_DURING_WAIT_MS_MAX, UNSAVED_MS_MAX + Math.max(0, now - waitsSince));
   // After a clock was set back, an old mark lies in the future.
   const ageMs = Math.abs(now - (lastDeclaredAt(job) ?? Infinity));
   const isFresh = ageMs <= ageMsMax && job.mark?.passed === undefined;

@@ -197,8 +197,6 @@ export interface StateView {
   jobsShortOfSpace(): Iterable<JobRecord>;
   /** Starting jobs with `listTightNodes`. */
   jobsRetryingSpace(): Iterable<JobRecord>;
-  /** See `isLongRunner`. */
-  yieldingJobs(): Iterable<JobRecord>;
   readonly saving: Omit<SavingIndex, "move">;
   /** The priorities, in points, of the starting and running jobs in the pool, each once. */
   pointsIn(pool: PoolId): Iterable<number>;

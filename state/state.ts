@@ -76,8 +76,8 @@ export class State implements StateView {
   readonly #names = new NameIndex();
   readonly #quotas = new Map<string, Quota>();
   readonly #usage = new UsageIndex();
-  readonly durations: DurationIndex = new DurationIndex((kind) => this.#order.reestimate(kind));
-  readonly #order = new OrderIndex(this.durations);
+  readonly durations = new DurationIndex();
+  readonly #order = new OrderIndex();
   readonly asked = new ShapeIndex();
   readonly #accounts = new Map<string, Account>();
   readonly #pools = new PoolIndex();
@@ -225,9 +225,6 @@ export class State implements StateView {
   }
   jobsRetryingSpace(): Iterable<JobRecord> {
     return this.#jobIndex.retryingSpace();
-  }
-  yieldingJobs(): Iterable<JobRecord> {
-    return this.#jobIndex.yielding();
   }
   get saving(): StateView["saving"] {
     return this.#jobIndex.saving;

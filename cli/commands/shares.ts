@@ -14,18 +14,18 @@ export function addSharesCommand(program: Command, bind: Bind): void {
       const shares = await mesh.shares();
       await present(cli, options, { shares }, () =>
         table(
-          ["POOL", "WHO", "GPUS", "SLOTS", "GPU-HOURS", "SLOT-HOURS", "PENALTY"],
-          shares.map(
-            ({ pool, holder, workspace, user, gpus, slots, exactSlots, gpuHours, slotHours, lagSeconds }) => [
-              pool,
-              (holder === "workspace" ? `workspace ${workspace}` : user) ?? "",
-              String(gpus),
-              String(exactSlots ?? slots),
-              gpuHours.toFixed(1),
-              slotHours.toFixed(1),
-              span(lagSeconds * 1_000),
-            ],
-          ),
+          ["POOL", "WHO", "GPUS", "SLOTS", "GPU-HOURS", "SLOT-HOURS", "FOR-HOLDING", "FOR-USAGE", "PENALTY"],
+          shares.map((share) => [
+            share.pool,
+            (share.holder === "workspace" ? `workspace ${share.workspace}` : share.user) ?? "",
+            String(share.gpus),
+            String(share.exactSlots ?? share.slots),
+            share.gpuHours.toFixed(1),
+            share.slotHours.toFixed(1),
+            share.holder === "workspace" ? "-" : span(share.heldLagSeconds * 1_000),
+            span((share.lagSeconds - share.heldLagSeconds) * 1_000),
+            span(share.lagSeconds * 1_000),
+          ]),
         ),
       );
       return EXIT.ok;

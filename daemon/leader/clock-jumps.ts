@@ -1,6 +1,6 @@
 import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
-import { durationText } from "../../scheduler/explain/turn.ts";
+import { durationText } from "../../scheduler/explain/penalty.ts";
 import { CLOCKS_AGREE_MS, type ClockSample, type MeshClock } from "../mesh/mesh-clock.ts";
 import type { Store } from "../state-store/store.ts";
 

@@ -7,7 +7,6 @@ import type { Store } from "../state-store/store.ts";
 import type { JobId, NodeId } from "../../model/ids.ts";
 import { stopsOnlyAtMark } from "../../model/job/declared-saves.ts";
 import { activeAttempt, type JobRecord } from "../../model/job/job.ts";
-import { ruleOf } from "../../model/job/preemption.ts";
 import type { StateView } from "../../state/state-view.ts";
 import type { MarkStops } from "./mark-stops.ts";
 
@@ -161,7 +160,7 @@ function victimsAtMark(view: StateView, command: Preempt): readonly JobRecord[] 
   return command.victims.flatMap((asked) => {
     const victim = view.liveJob(asked.job);
     if (job === undefined || victim?.state.kind !== "running") return [];
-    return stopsOnlyAtMark(victim.spec) && ruleOf(asked, victim, job) !== "priority" ? [victim] : [];
+    return stopsOnlyAtMark(victim.spec) && asked.rule !== undefined ? [victim] : [];
   });
 }
 

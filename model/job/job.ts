@@ -448,8 +448,6 @@ export interface JobRecord extends Submission {
   /** The highest `saveNumber` so far; absent for none. */
   readonly declaredSaves?: number;
   readonly saveHolds?: readonly SaveHold[];
-  /** When (Unix ms) it was last preempted by a smaller job of its owner, and how long it had run by then; absent for never. */
-  readonly gaveWay?: { readonly at: number; readonly ranMs: number };
   /**
    * How long its ranks ran up to their newest save, from the save before it or from their start; absent if it has
    * never saved.

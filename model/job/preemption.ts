@@ -1,18 +1,8 @@
 import type { JobId, PoolId } from "../ids.ts";
-import {
-  priorityPoints,
-  type JobRecord,
-  type JobSpec,
-  type JobSummary,
-  type Outcome,
-  type ReservedPart,
-} from "./job.ts";
+import type { JobSpec, JobSummary, Outcome, ReservedPart } from "./job.ts";
 
-/**
- * The rules of a pool with `preemption: fair`. With `longJob`, a much smaller job of the same owner waits;
- * other pools have a stricter form of that rule.
- */
-export type FairRule = "backfill" | "consolidation" | "fairShare" | "longJob";
+/** The rules of a pool with `preemption: fair`. With `longJob`, a much smaller job of the same owner waits. */
+export type FairRule = "backfill" | "consolidation" | "fairShare" | "longJob" | "shortJob";
 
 export type PreemptionRule = "priority" | FairRule;
 
@@ -23,6 +13,7 @@ export const RULE_NAMES: Readonly<Record<PreemptionRule, string>> = {
   backfill: "preemptible backfill",
   consolidation: "consolidation",
   fairShare: "fair share",
+  shortJob: "short job",
 };
 
 /** One attempt of a job. */
@@ -33,18 +24,12 @@ export interface JobAttempt {
 
 /** An attempt that is preempted. */
 export interface PreemptedAttempt extends JobAttempt {
-  /** Absent for `priority`, and for `longJob` in a pool without `preemption: fair`. Those follow from the two jobs. */
+  /** Absent for `priority`. */
   readonly rule?: FairRule;
   /** For `consolidation`: where it moves. */
   readonly destination?: readonly ReservedPart[];
   /** For the victim of a short job: its nodes stay reserved, and it should have them back then (Unix ms). */
   readonly returnsAt?: number;
-}
-
-/** The rule by which `job` preempts `victim`. */
-export function ruleOf(asked: PreemptedAttempt, victim: JobRecord, job: JobRecord): PreemptionRule {
-  const isEqual = priorityPoints(victim.spec.priority) === priorityPoints(job.spec.priority);
-  return asked.rule ?? (isEqual ? "longJob" : "priority");
 }
 
 /** A job's newest preemption in a pool with `preemption: fair`, or in any pool if the job saves. */

@@ -1,3 +1,4 @@
+import { WHOLE_GPU } from "../job/gpu-part.ts";
 import type { PoolId } from "../ids.ts";
 import type { JobSummary } from "../job/job.ts";
 import { quotaKey } from "./quota.ts";
@@ -63,4 +64,13 @@ export function poolDays(
 ): number {
   const part = (spent: number, all: number): number => (all === 0 ? 0 : spent / (all * SECONDS_OF_DAY));
   return Math.max(part(gpuSeconds, pool.gpus), part(slotSeconds, pool.slots));
+}
+
+/** The part of the pool that is held, from 0 to 1. GPUs or slots count, whichever are the larger part. */
+export function poolPart(
+  { gpuThousandths, slots }: { readonly gpuThousandths: number; readonly slots: number },
+  pool: { readonly gpus: number; readonly slots: number },
+): number {
+  const gpuPart = pool.gpus === 0 ? 0 : gpuThousandths / (pool.gpus * WHOLE_GPU);
+  return Math.max(gpuPart, pool.slots === 0 ? 0 : slots / pool.slots);
 }

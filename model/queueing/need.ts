@@ -2,7 +2,7 @@ import type { PoolId } from "../ids.ts";
 import { priorityPoints, type JobSpec, type JobSummary } from "../job/job.ts";
 import { memoize } from "../memoize.ts";
 
-/** In which order a pool serves the jobs of one user, workspace and priority. */
+/** Whether the size of a job counts for its place in the queue of a pool. */
 export const QUEUE_ORDERS = ["need", "arrival"] as const;
 export type QueueOrder = (typeof QUEUE_ORDERS)[number];
 
@@ -19,27 +19,29 @@ export interface Need {
   readonly runMs: number;
   /** GPUs; 8 CPU slots count as one, where that is more. */
   readonly gpus: number;
-  /** The time limit, what jobs of the same name, user and size typically took, or what it had run when it was preempted. */
-  readonly from: "limit" | "history" | "run";
+  /** The time limit with what recent jobs of its user took, those alone, what it has run itself, or nothing. */
+  readonly from: "limit" | "history" | "run" | "default";
 }
 
 export const SLOTS_PER_GPU = 8;
 
-/** A job lets its owner's smaller jobs go first for at most this many times its run time x GPUs. */
-export const DEFAULT_AGEING_FACTOR = 4;
-/** A job without a time limit lends a place that is kept for it for this many times its run time x GPUs. */
-export const LENDING_FACTOR = 16;
+/** The run time of a job whose user has had no job yet. */
+export const DEFAULT_RUN_MS = 3_600_000;
 
 /** @param tookMs what jobs like this one typically took; null if none has ended */
-export function needOf(
-  { spec, gaveWay }: Pick<JobSummary, "spec" | "gaveWay">,
-  tookMs: number | null,
-): Need | null {
-  const gpus = gpusNeeded(spec);
-  if (spec.maxRunSeconds !== undefined) return { runMs: spec.maxRunSeconds * 1_000, gpus, from: "limit" };
-  if (gaveWay !== undefined && gaveWay.ranMs > (tookMs ?? 0))
-    return { runMs: gaveWay.ranMs, gpus, from: "run" };
-  return tookMs === null ? null : { runMs: tookMs, gpus, from: "history" };
+export function needOf(job: Pick<JobSummary, "spec" | "used">, tookMs: number | null): Need {
+  const gpus = gpusNeeded(job.spec);
+  const runMs = ownRunMs(job);
+  // A limit is often far too long, and the past knows nothing of this job: the geometric mean of both.
+  if (job.spec.maxRunSeconds !== undefined)
+    return { runMs: Math.sqrt(runMs * Math.min(runMs, tookMs ?? runMs)), gpus, from: "limit" };
+  if (runMs > (tookMs ?? DEFAULT_RUN_MS)) return { runMs, gpus, from: "run" };
+  return { runMs: tookMs ?? DEFAULT_RUN_MS, gpus, from: tookMs === null ? "default" : "history" };
+}
+
+/** What the job itself says of its run time: its time limit, or else what its earlier attempts have run. */
+export function ownRunMs({ spec, used }: Pick<JobSummary, "spec" | "used">): number {
+  return 1_000 * (spec.maxRunSeconds ?? used?.runSeconds ?? 0);
 }
 
 /** See `Need.gpus`. A job with components needs their sum. */
@@ -58,26 +60,7 @@ export function workOf({ runMs, gpus }: Need): number {
   return runMs * gpus;
 }
 
-/** How long (ms) a job with this need lets smaller jobs go first. */
-export function ageingLimitMs(need: Need, factor = DEFAULT_AGEING_FACTOR): number {
-  return factor * workOf(need);
-}
-
-/**
- * Equal for jobs that should run for about as long: those of one user with one name and size. Numbers in a name do
- * not count, so that `train-1` and `train-2` are alike.
- */
-export const kindOf = memoize(({ spec, submittedBy }: Pick<JobSummary, "spec" | "submittedBy">): string => {
-  const { shape, nodeCount } = spec;
-  const each = shape.kind === "share" ? `${shape.gpus} ${shape.slots}` : `whole ${shape.gpusAtLeast}`;
-  return `${submittedBy} ${nodeCount} ${each} ${nameOfKind(spec)}`;
-});
-
-export function nameOfKind({ name }: Pick<JobSpec, "name">): string {
-  return name.replaceAll(/\d+/g, "#");
-}
-
-/** Equal for the jobs among which smaller ones go first. */
+/** Equal for the jobs of one user, workspace and priority in one pool. */
 export const ownerOf = memoize(
   ({ spec, submittedBy }: JobSummary) =>
     `${spec.pool} ${spec.workspace} ${priorityPoints(spec.priority)} ${submittedBy}`,

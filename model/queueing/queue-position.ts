@@ -1,5 +1,5 @@
 import type { JobId } from "../ids.ts";
-import { priorityPoints, type JobRecord } from "../job/job.ts";
+import { priorityPoints, type JobRecord, type JobSummary } from "../job/job.ts";
 
 /**
  * What a point of priority is worth in ms of waiting. A job that has waited a week longer goes before one whose
@@ -15,7 +15,7 @@ export const STEP_MS = 1_000 * WAIT_PER_POINT_MS;
  * The time by which the queue is ordered (Unix ms): when the job was queued, less the time that its priority is
  * worth. The earliest goes first.
  */
-export function standsSince({ queuedFrom, spec }: JobRecord): number {
+export function standsSince({ queuedFrom, spec }: JobSummary): number {
   return queuedFrom - priorityPoints(spec.priority) * WAIT_PER_POINT_MS;
 }
 
@@ -25,7 +25,7 @@ export interface QueuePosition {
   readonly standsSince: number;
 }
 
-/** @param lagMs how much later the job stands because of what its user has used lately */
+/** @param lagMs the job's penalty */
 export function queuePositionOf(job: JobRecord, lagMs = 0): QueuePosition {
   return { id: job.id, standsSince: standsSince(job) + lagMs };
 }

@@ -1615,8 +1615,8 @@ interface Share__Output {
   'gpuHours': (number);
   'slotHours': (number);
   /**
-   * The queue treats its jobs as if they had been submitted this much later. For a job, the lags of its user and its
-   * workspace add up.
+   * Its part of the penalty of its jobs, which the queue treats as if they had been submitted later. The parts of a
+   * job's user, workspace and size add up, and the sum is damped to less than a week.
    */
   'lagSeconds': (number);
   /**
@@ -1627,6 +1627,10 @@ interface Share__Output {
    * Set if `slots` is rounded up, because jobs have parts of slots.
    */
   'exactSlots'?: (number);
+  /**
+   * How much of `lag_seconds` is for what a user holds now. The rest is for recent use.
+   */
+  'heldLagSeconds': (number);
   'holder'?: "workspace" | "user";
   '_exactSlots'?: "exactSlots";
 }

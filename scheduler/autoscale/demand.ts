@@ -20,7 +20,7 @@ import { movingJobs } from "../preempt/move-up.ts";
 import { QuotaHeadroom } from "../queue/quota-headroom.ts";
 import { Queue } from "../queue/order.ts";
 import { expectedNode, isOnItsWay, machineHeadroom, possibleNodes } from "../../state/cloud/expected-node.ts";
-import { lagsAt } from "../../state/fair-share.ts";
+import { lagsAt } from "../../state/queue-order.ts";
 import { allBranches } from "../../state/indexes/order-index.ts";
 import { backoffUntil } from "../../state/interruption.ts";
 import { nextAttempt } from "../../state/numbering.ts";

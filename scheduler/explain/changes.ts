@@ -11,7 +11,7 @@ import { shape as shapeFilter } from "../placement/filters/shape.ts";
 import { isEnoughFor, isLargeEnough, memoryRequestedBy, type Allocation } from "../../state/capacity.ts";
 import { isHeldBack } from "../../state/array-limit.ts";
 import { backoffUntil } from "../../state/interruption.ts";
-import { lagsAt, shareLagsAt } from "../../state/fair-share.ts";
+import { lagsAt } from "../../state/queue-order.ts";
 import { lostWork, type PreemptionCost } from "../../state/planning/preemption-cost.ts";
 import type { PlanView } from "../../state/planning/what-if.ts";
 import type { FreeCapacity } from "../../state/planning/free-capacity.ts";
@@ -147,7 +147,7 @@ function otherPools(forecast: Forecast, job: JobRecord): readonly Change[] {
 
 function higherPriority(forecast: Forecast, job: JobRecord): readonly Change[] {
   const { view } = forecast;
-  const [lagOf, shareLagOf] = [lagsAt(view, forecast.now), shareLagsAt(view, forecast.now)];
+  const lagOf = lagsAt(view, forecast.now);
   const now = priorityPoints(job.spec.priority);
   // Only these priorities can change the result: at each of them the job passes a running job or a waiting one.
   const steps = new Set<number>();
@@ -155,8 +155,7 @@ function higherPriority(forecast: Forecast, job: JobRecord): readonly Change[] {
   for (const line of view.jobClasses()) {
     const [first] = line.jobs();
     if (first === undefined) continue;
-    // With another priority, other jobs of its owner go first.
-    steps.add(pointsToPass(job, queuePositionOf(first, lagOf(first)), shareLagOf(job)));
+    steps.add(pointsToPass(job, queuePositionOf(first, lagOf(first)), lagOf(job)));
     // Where a waiting job was refused, one of higher priority may still preempt others.
     steps.add(priorityPoints(first.spec.priority) + 1);
   }

@@ -13,7 +13,7 @@ import { isStoppedForEqual, RULES_AMONG_EQUALS } from "../preempt/victim-rules.t
 import { VictimSearch } from "../preempt/victim-search.ts";
 import { Queue } from "../queue/order.ts";
 import { QuotaHeadroom } from "../queue/quota-headroom.ts";
-import { lagsAt } from "../../state/fair-share.ts";
+import { lagsAt } from "../../state/queue-order.ts";
 import { allBranches } from "../../state/indexes/order-index.ts";
 import { backoffUntil } from "../../state/interruption.ts";
 import { overlay, type PlanView } from "../../state/planning/what-if.ts";

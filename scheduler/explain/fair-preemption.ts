@@ -2,15 +2,12 @@ import type { JobRecord } from "../../model/job/job.ts";
 import { RULE_NAMES, type FairRule } from "../../model/job/preemption.ts";
 import { hasShortLimit, SHORT_MS_MAX } from "../../model/job/short-job.ts";
 import { fairPreemptionOf, MIN_RUN_SECONDS_DEFAULT, poolRules } from "../../model/pool/pool-rules.ts";
-import { ownerOf } from "../../model/queueing/need.ts";
 import { formatInstant } from "../../model/text/instant.ts";
 import { span } from "../../model/text/span.ts";
-import { ATTEMPT_MS_MIN, hasOutrun } from "../preempt/long-runners.ts";
 import type { Victim } from "../preempt/pending-releases.ts";
 import { holdingOf, Shares } from "../preempt/shares.ts";
 import { overlay } from "../../state/planning/what-if.ts";
-import { ranUntil } from "../../state/preemption.ts";
-import { whyNeverPreempted, whyUnsaved } from "../../state/protection.ts";
+import { whyUnsaved } from "../../state/protection.ts";
 import type { StateView } from "../../state/state-view.ts";
 import { Visibility } from "../../state/visibility.ts";
 import {
@@ -72,21 +69,22 @@ export function announceTurn(view: StateView, job: JobRecord, now: number): stri
   if (coming === null || needsCoincidence(coming)) return "";
   const question = { view, job, now, visibility: new Visibility(view, job.spec.workspace) };
   const victims = nameAll(question, coming.victims);
-  return `its turn comes ${describeInstant(coming, now)}, when ${victims} can ${describeFate(coming.rule)}`;
+  return `its turn comes ${describeInstant(coming, job, now)}, when ${victims} can ${describeFate(coming.rule)}`;
 }
 
-function describeInstant(coming: ComingPreemption, now: number): string {
+function describeInstant(coming: ComingPreemption, job: JobRecord, now: number): string {
   if (coming.victims.some(({ job }) => job.state.kind === "starting")) return "after a minimum run time";
-  if (coming.at <= now) return awaitsMark(coming, now) ? "at the next mark" : "now";
+  if (coming.at <= now) return awaitsMark(coming, job, now) ? "at the next mark" : "now";
   return `at ${formatInstant(coming.at)}${listMarking(coming).length > 0 ? " or the next mark" : ""}`;
 }
 
-function awaitsMark(coming: ComingPreemption, now: number): boolean {
-  return listMarking(coming).some((victim) => whyUnsaved(victim, now) !== null);
+function awaitsMark(coming: ComingPreemption, job: JobRecord, now: number): boolean {
+  return listMarking(coming).some((victim) => whyUnsaved(victim, now, job.queuedFrom) !== null);
 }
 
 function describeFate(rule: FairRule): string {
   if (rule === "consolidation") return "move to other nodes for this job";
+  if (rule === "shortJob") return "be preempted for this short job";
   return rule === "longJob"
     ? "be preempted for this much smaller job"
     : `be preempted for ${RULE_NAMES[rule]}`;
@@ -98,7 +96,7 @@ function describeTime(question: Question, coming: ComingPreemption): string {
   const needsSave = listMarking(coming).length > 0;
   if (needsCoincidence(coming)) return "only if they mark at the same moment, because they have no snapshots";
   if (at > now) return `in ${span(at - now + 999)}${needsSave ? ", at a mark" : ""}`;
-  if (awaitsMark(coming, now)) return `at the next mark${describeCallOff(question, victims)}`;
+  if (awaitsMark(coming, job, now)) return `at the next mark${describeCallOff(question, victims)}`;
   const machine = view.cloud.plans.has(job.spec.pool) ? ", or a new machine takes this job" : "";
   return `now${machine}`;
 }
@@ -121,18 +119,11 @@ function describeShares({ view, job, visibility }: Question, victims: readonly V
   return ` (${hasGpus ? "GPUs" : "slots"} held: ${first.submittedBy} ${amount(first)}, ${job.submittedBy} ${amount(job)})`;
 }
 
-/** A job that the rules of every pool spare, although it is much longer or has a lower priority; null for none. */
+/** A job that is spared although it has a lower priority; null for none. */
 function describeSparedJob(question: Question): string | null {
-  const { view, job, now } = question;
-  const isLong = (other: JobRecord): boolean =>
-    ownerOf(other) === ownerOf(job) &&
-    other.spec.checkpoint !== undefined &&
-    other.spec.maxRunSeconds === undefined &&
-    ranUntil(other, now) >= ATTEMPT_MS_MIN &&
-    hasOutrun(view, other, job, now);
+  const { view, job } = question;
   for (const other of findObstacles(view, job).keys()) {
-    const never = isLong(other) ? whyNeverPreempted(other, now) : null;
-    const why = never === null ? whyNotOutranked(other, job) : `has run much longer, but ${never}`;
+    const why = whyNotOutranked(other, job);
     if (why !== null && question.visibility.showsWorkspace(other.spec.workspace))
       return `${nameJobs(question, [other], 1)} ${why}`;
   }

@@ -1,6 +1,7 @@
 import { holderKey, holdersOf, type Holder, type Spent } from "../../model/queueing/account.ts";
 import { WHOLE_GPU } from "../../model/job/gpu-part.ts";
-import { lagBy, spentBy } from "../../state/fair-share.ts";
+import { spentBy } from "../../state/fair-share.ts";
+import { holderPenalty } from "../../state/queue-order.ts";
 import type { StateView } from "../../state/state-view.ts";
 
 /** What a user or workspace has of a pool, and how that affects its jobs. */
@@ -8,8 +9,10 @@ export interface Share extends Holder, Spent {
   /** GPUs held now; 0.5 for half a GPU. */
   readonly gpus: number;
   readonly slots: number;
-  /** How much later (ms) its jobs stand in the queue. */
+  /** Its terms in the penalty of its jobs, together. */
   readonly lagMs: number;
+  /** The one for the share that it holds now. */
+  readonly heldMs: number;
 }
 
 /**
@@ -25,10 +28,12 @@ export function sharesOf(view: StateView, now: number): readonly Share[] {
     const holder = { pool, kind, name };
     const { gpuThousandths, slots } = view.usageOf(key);
     const gpus = gpuThousandths / WHOLE_GPU;
-    return { ...holder, gpus, slots, ...spentBy(view, holder, now), lagMs: lagBy(view, holder, now) };
+    const { heldMs, useMs } = holderPenalty(view, holder, now);
+    const penalty = { lagMs: Math.round(heldMs + useMs), heldMs: Math.round(heldMs) };
+    return { ...holder, gpus, slots, ...spentBy(view, holder, now), ...penalty };
   });
   const group = ({ pool, kind }: Holder): string => `${pool} ${kind === "workspace" ? 0 : 1}`;
   return shares
-    .filter(({ lagMs }) => lagMs > 0)
+    .filter(({ lagMs, gpus, slots }) => lagMs + gpus + slots > 0)
     .toSorted((a, b) => (group(a) < group(b) ? -1 : group(a) > group(b) ? 1 : b.lagMs - a.lagMs));
 }

@@ -89,7 +89,7 @@ function whyNotAlone(search: Search, victim: Victim, gained: Holding): string | 
   const protection = whyProtected(view, other, job, rule, now);
   if (protection !== null && !plan.isOver(protection)) return protection.why;
   if (rule === "fairShare" && shares.partHeldBy(other) < shares.partHeldBy(job, gained))
-    return "its user holds less than this job's user would";
+    return unlessShort(search, [other], "its user holds less than this job's user would");
   return whyTooCostly(search, [victim], gained);
 }
 
@@ -111,18 +111,26 @@ function whyTooCostly(search: Search, victims: readonly Victim[], gained: Holdin
   const cost = idlesFew
     ? "its user would then hold less than this job's"
     : "would leave most of its GPUs idle";
-  if (!hasShortLimit(job) && !isShort(plan.view, job, plan.now)) return cost;
-  const why = whyNoShortJob(search, equals);
+  return unlessShort(search, equals, cost);
+}
+
+/** Null if the job may preempt the victims as a short job, whatever that costs. */
+function unlessShort(search: Search, victims: readonly JobRecord[], cost: string): string | null {
+  if (!hasShortLimit(search.job)) return cost;
+  const why = whyNoShortJob(search, victims);
   return why === null ? null : `${cost}, and ${why}`;
 }
 
 function whyNoShortJob({ job, plan }: Search, victims: readonly JobRecord[]): string | null {
-  const { view, now, shares } = plan;
+  const { now, shares } = plan;
   if (hasMissedStart(job))
     return "this job no longer counts as short, because it did not start in its turn; submit it again once it prepares in time";
-  if (!isShort(view, job, now)) return "this job has used up its hour as a short job";
-  if (!holdsFew(shares.heldBy(job)) && victims.some(({ submittedBy }) => submittedBy !== job.submittedBy))
-    return `${job.submittedBy} holds too many GPUs to preempt with a short job`;
+  if (!isShort(job, now)) return "this job has used up its hour as a short job";
+  if (
+    !holdsFew(shares.heldShortBy(job)) &&
+    victims.some(({ submittedBy }) => submittedBy !== job.submittedBy)
+  )
+    return `the short jobs of ${job.submittedBy} hold too many GPUs for one more to preempt`;
   return victims.flatMap((victim) => whyNoReturn(plan, victim, job) ?? [])[0] ?? null;
 }
 

@@ -2,17 +2,12 @@ import type { PlaceGang } from "../../model/command.ts";
 import type { NodeId } from "../../model/ids.ts";
 import { findReservation } from "../../model/job/job-reservation.ts";
 import type { JobRecord } from "../../model/job/job.ts";
-import type { JobAttempt } from "../../model/job/preemption.ts";
-import { ownerOf } from "../../model/queueing/need.ts";
+import type { JobAttempt, PreemptionRule } from "../../model/job/preemption.ts";
 import type { Placement } from "../placement/gang.ts";
 import { isLessUrgent } from "../../state/preemption.ts";
 import { isResumable, mayBackfill } from "../../state/protection.ts";
-import { lendsUntil } from "../../state/queue-order.ts";
-import { isShort } from "./idle-gpus.ts";
-import type { Victim } from "./pending-releases.ts";
 import type { Planning } from "./planning.ts";
 import type { Lender, ReservationLedger } from "./reservation-ledger.ts";
-import { outranksRunningJob, type SearchRule } from "./victim-rules.ts";
 import { hasMissedStart } from "../../model/job/vain-preemptions.ts";
 import { listAllParts, placeJob } from "../placement/components.ts";
 import { mainId } from "../../model/job/components.ts";
@@ -28,12 +23,10 @@ type Terms =
   | "endsInTime"
   /** It resumes, and the lender preempts it. Only these terms need a record: the attempt's `backfills`. */
   | "preemptible"
-  /** Neither job has a time limit, and they have one owner, whose reservation might else stand half empty for weeks. */
-  | "sameOwner"
   /** The lender is to return to its nodes, where the job would preempt it by priority. */
   | "moreUrgent";
 
-const SAFE_TERMS = ["endsInTime", "sameOwner", "moreUrgent"] as const;
+const SAFE_TERMS = ["endsInTime", "moreUrgent"] as const;
 /** Victims use their grace period first. Without this, no job with the short job's own limit would end in time. */
 export const RETURN_SLACK_MS = 10 * 60_000;
 
@@ -57,11 +50,11 @@ export class Backfill {
     const all = this.#listLenders(job, ...SAFE_TERMS, "preemptible");
     const placement = this.#placeOn(all, job, attempt);
     if (placement.kind === "waits") return placement;
-    return { ...placement, backfills: this.#listPreempting(job, preempting, listAllParts(placement)) };
+    return { ...placement, backfills: this.listPreempting(job, preempting, listAllParts(placement)) };
   }
 
   /** The lenders on whose reservations the job may preempt others by this rule. */
-  listLendersFor(job: JobRecord, rule: SearchRule): readonly Lender[] {
+  listLendersFor(job: JobRecord, rule: PreemptionRule): readonly Lender[] {
     if (rule === "backfill") return [];
     if (rule === "priority") return this.#listLenders(job, "moreUrgent");
     const lenders = this.#listLenders(job, "endsInTime", "preemptible", "moreUrgent");
@@ -80,20 +73,6 @@ export class Backfill {
     return [...backfills, ...others];
   }
 
-  /** The `backfills` of a job that preempts on these nodes. A short job runs on the reservations of its victims. */
-  recordPreemption(
-    job: JobRecord,
-    parts: Parts,
-    lenders: readonly Lender[],
-    victims: readonly Victim[],
-  ): readonly JobAttempt[] {
-    const { view, now } = this.#plan;
-    const returning = victims.filter(
-      ({ returnsAt }) => returnsAt !== undefined && mayBackfill(view, job, now),
-    );
-    return [...this.#listPreempting(job, lenders, parts), ...returning.map(nameAttempt)];
-  }
-
   /** Whether the job is resumable, but its own history keeps it off some reservation. */
   isRestricted(job: JobRecord): boolean {
     const { view, now } = this.#plan;
@@ -106,7 +85,7 @@ export class Backfill {
   }
 
   /** Those of the lenders that may preempt the job once it runs on these nodes. */
-  #listPreempting(job: JobRecord, lenders: readonly Lender[], parts: Parts): readonly JobAttempt[] {
+  listPreempting(job: JobRecord, lenders: readonly Lender[], parts: Parts): readonly JobAttempt[] {
     return lenders
       .filter((lender) => shareNode(lender.parts, parts) && this.#findTerms(job, lender) === "preemptible")
       .map(nameAttempt);
@@ -125,16 +104,10 @@ export class Backfill {
     if (lender.kind === "return") {
       if (isLessUrgent(lender.job, job)) return "moreUrgent";
       if (hasMissedStart(job) || job.spec.component !== undefined) return null;
-      if (now + limitMs <= lender.freeAt + RETURN_SLACK_MS) return "endsInTime";
-      // For a long job, less than an hour of work is not worth another stop.
-      return limitMs === Infinity && now < lender.freeAt && isShort(view, job, now) ? "preemptible" : null;
+      return now + limitMs <= lender.freeAt + RETURN_SLACK_MS ? "endsInTime" : null;
     }
     if (now + limitMs <= lender.freeAt) return "endsInTime";
-    if (mayBackfill(view, job, now, lender.freeAt)) return "preemptible";
-    if (limitMs < Infinity || ownerOf(job) !== ownerOf(lender.job)) return null;
-    // Such a job should preempt by priority instead.
-    if (outranksRunningJob(view, job)) return null;
-    return job.queuedFrom < (lendsUntil(view, lender.job) ?? 0) ? "sameOwner" : null;
+    return mayBackfill(view, job, now, lender.freeAt) ? "preemptible" : null;
   }
 
   #placeOn(lenders: readonly Lender[], job: JobRecord, attempt: number): BackfillPlacement {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { plan } from "../cycle.fixture.ts";
 import { nextDue } from "../cycle.ts";
-import { describeTurn } from "../explain/turn.ts";
+import { describeTurn } from "../explain/penalty.ts";
 import { DEFAULT_POOL, type JobId } from "../../model/ids.ts";
 import type { JobSpec } from "../../model/job/job.ts";
 import { LENDING_FACTOR } from "../../model/queueing/need.ts";

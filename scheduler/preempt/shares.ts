@@ -1,10 +1,11 @@
 import type { PoolId } from "../../model/ids.ts";
-import { thousandthsEach, WHOLE_GPU } from "../../model/job/gpu-part.ts";
+import { thousandthsEach } from "../../model/job/gpu-part.ts";
 import { activeAttempt, type JobRecord, type ReservedPart } from "../../model/job/job.ts";
-import { holderKey } from "../../model/queueing/account.ts";
+import { holderKey, poolPart } from "../../model/queueing/account.ts";
 import { gpusRequestedBy } from "../../model/queueing/quota.ts";
 import type { PlanView } from "../../state/planning/what-if.ts";
 import { listLiveRecords } from "../../state/components.ts";
+import { hasShortLimit } from "../../model/job/short-job.ts";
 
 /** An amount of a pool. */
 export interface Holding {
@@ -12,14 +13,20 @@ export interface Holding {
   readonly slots: number;
 }
 
+type View = Pick<PlanView, "usageOf" | "poolSize" | "preemptionCosts">;
+
 const NOTHING: Holding = { gpuThousandths: 0, slots: 0 };
 
 /** Each user's share of each pool while a plan is made. */
 export class Shares {
-  readonly #view: Pick<PlanView, "usageOf" | "poolSize">;
+  readonly #view: View;
   #held = new Map<string, Holding>();
+  /** What this plan has changed in the holdings of short jobs. */
+  #shortChanges = new Map<string, Holding>();
+  /** The short jobs that held resources before this plan, by user and pool. Computed on first use. */
+  #shortJobs: ReadonlyMap<string, readonly JobRecord[]> | null = null;
 
-  constructor(view: Pick<PlanView, "usageOf" | "poolSize">) {
+  constructor(view: View) {
     this.#view = view;
   }
 
@@ -29,15 +36,27 @@ export class Shares {
     return this.#held.get(key) ?? this.#view.usageOf(key);
   }
 
+  /** The part of that holding which is in short jobs. */
+  heldShortBy(job: JobRecord): Holding {
+    const holders = this.#view.preemptionCosts.values().map((cost) => cost.job);
+    this.#shortJobs ??= Map.groupBy(holders.filter(hasShortLimit), keyOf);
+    const key = keyOf(job);
+    const change = this.#shortChanges.get(key) ?? NOTHING;
+    return (this.#shortJobs.get(key) ?? []).reduce((sum, one) => plus(sum, holdingOf(one)), change);
+  }
+
   /** Counts what the job's user gains, or with `-1` loses. */
   count(job: JobRecord, change: Holding, sign: 1 | -1): void {
-    this.#held.set(keyOf(job), plus(this.heldBy(job), change, sign));
+    const key = keyOf(job);
+    this.#held.set(key, plus(this.heldBy(job), change, sign));
+    if (hasShortLimit(job))
+      this.#shortChanges.set(key, plus(this.#shortChanges.get(key) ?? NOTHING, change, sign));
   }
 
   /** Returns a function that undoes all changes from now on. */
   checkpoint(): () => void {
-    const held = new Map(this.#held);
-    return () => void (this.#held = held);
+    const before = [new Map(this.#held), new Map(this.#shortChanges)] as const;
+    return () => void ([this.#held, this.#shortChanges] = before);
   }
 
   /** The part of its pool that the job's user holds, or would hold with `more`. */
@@ -45,11 +64,9 @@ export class Shares {
     return this.partOf(job.spec.pool, plus(this.heldBy(job), more));
   }
 
-  /** From 0 to 1. GPUs or slots count, whichever are the larger part of the pool. */
-  partOf(pool: PoolId, { gpuThousandths, slots }: Holding): number {
-    const size = this.#view.poolSize(pool);
-    const gpuPart = size.gpus === 0 ? 0 : gpuThousandths / (size.gpus * WHOLE_GPU);
-    return Math.max(gpuPart, size.slots === 0 ? 0 : slots / size.slots);
+  /** See `poolPart`. */
+  partOf(pool: PoolId, holding: Holding): number {
+    return poolPart(holding, this.#view.poolSize(pool));
   }
 }
 

@@ -1,7 +1,7 @@
 import type { PoolId } from "../../model/ids.ts";
 import { needsServer } from "../../model/job/server.ts";
 import { priorityPoints, type JobRecord } from "../../model/job/job.ts";
-import type { FairRule } from "../../model/job/preemption.ts";
+import type { FairRule, PreemptionRule } from "../../model/job/preemption.ts";
 import { gpusNeeded } from "../../model/queueing/need.ts";
 import { standsSince } from "../../model/queueing/queue-position.ts";
 import { gpusRequestedBy } from "../../model/queueing/quota.ts";
@@ -20,10 +20,10 @@ import { holdingOf, plus, requestedBy, type Holding, wholeHoldingOf } from "./sh
 import { whyNoReturn } from "./returns.ts";
 import { disk } from "../placement/filters/disk.ts";
 import { asInPool } from "../../model/job/components.ts";
+import { isFrozen } from "../../migration/frozen.ts";
 
 /** The rules of a fair pool for jobs of equal priority, in the order in which they are tried. */
 export const RULES_AMONG_EQUALS = ["consolidation", "fairShare", "longJob", "shortJob"] as const;
-export type SearchRule = "backfill" | "priority" | (typeof RULES_AMONG_EQUALS)[number];
 
 /** Says whom one waiting job may preempt. `nodes` has an entry for each part of that job. */
 export interface VictimRule {
@@ -63,7 +63,7 @@ type Target = Pick<Victim, "job" | "rule">;
 const RANK = 1e9;
 const HOUR_MS = 3_600_000;
 
-const CHOICES: Readonly<Record<Exclude<SearchRule, "priority">, (search: Search) => Choice>> = {
+const CHOICES: Readonly<Record<FairRule, (search: Search) => Choice>> = {
   /** Jobs that run on the waiting job's reservation. */
   backfill: (search) => ({ targets: listBackfill(search) }),
 
@@ -98,21 +98,15 @@ const CHOICES: Readonly<Record<Exclude<SearchRule, "priority">, (search: Search)
     permits: (victims, nodes) => idlesFew(search, victims, nodes),
   }),
 
-  /** The targets of the last two rules, whatever they leave idle and their users keep. In exchange, they return. */
+  /** Jobs of all other users, and the owner's long ones, whatever they leave idle. In exchange, they return. */
   shortJob: (search) => {
     const { job, plan } = search;
-    const { view, now, shares } = plan;
-    if (!isShort(view, job, now)) return { targets: [] };
-    const ofOthers = holdsFew(shares.heldBy(job)) ? listOfRicherUsers(search) : [];
-    const targets = [...ofOthers, ...listOwnLongJobs(search)];
-    const returnsAt = planReturn(job, now);
+    if (!isShort(job, plan.now)) return { targets: [] };
+    const targets = [...listOfOtherUsers(search), ...listOwnLongJobs(search)];
+    const returnsAt = planReturn(job, plan.now);
     return {
       targets: targets.filter((target) => whyNoReturn(plan, target.job, job) === null),
       surcharge: (target) => priceIdle(search, target),
-      permits: (victims, nodes) => {
-        const own = shares.partHeldBy(job, holdingOn(search, nodes));
-        return victims.every((victim) => victim.rule !== "fairShare" || shares.partHeldBy(victim.job) >= own);
-      },
       confirm: (victims) =>
         victims.map((victim) => (isStoppedForEqual(victim) ? { ...victim, returnsAt } : victim)),
     };
@@ -123,7 +117,7 @@ const CHOICES: Readonly<Record<Exclude<SearchRule, "priority">, (search: Search)
  * Null where the rule has no victim at all, which spares most jobs the search of all nodes. A fair rule also takes the
  * victims that the job may preempt anyway: backfill on its reservation, and jobs of lower priority.
  */
-export function buildRule(name: SearchRule, search: Search): VictimRule | null {
+export function buildRule(name: PreemptionRule, search: Search): VictimRule | null {
   if (name === "priority")
     return outranksRunningJob(search.plan.view, search.job) ? buildPriorityRule(search) : null;
   const { targets, surcharge = () => 0, ...checks } = CHOICES[name](search);
@@ -169,9 +163,14 @@ function buildPriorityRule({ job, priceOf }: Search): VictimRule {
 }
 
 function listTargets({ job, plan }: Search, running: Iterable<JobRecord>, rule: FairRule): readonly Target[] {
+  const { view, now } = plan;
+  // The state machine of 0.8.0 has no rule `shortJob`, and knows of no longer life for a mark during a wait.
+  const isOld = view.mesh !== null && isFrozen(view.mesh);
+  if (isOld && rule === "shortJob") return [];
+  const waiting = isOld ? { ...job, queuedFrom: now } : job;
   const targets: Target[] = [];
   for (const other of running) {
-    if (plan.isOver(whyProtected(plan.view, other, job, rule, plan.now))) targets.push({ job: other, rule });
+    if (plan.isOver(whyProtected(view, other, waiting, rule, now))) targets.push({ job: other, rule });
   }
   return targets;
 }
@@ -189,6 +188,13 @@ function listOfRicherUsers(search: Search): readonly Target[] {
     ([first]) => first !== undefined && plan.shares.partHeldBy(first) >= own,
   );
   return richer.flatMap((jobs) => listTargets(search, jobs, "fairShare"));
+}
+
+function listOfOtherUsers(search: Search): readonly Target[] {
+  const { job, plan } = search;
+  const others = [...search.listUnprotected(job.spec.pool)].filter(([user]) => user !== job.submittedBy);
+  if (others.length === 0 || !holdsFew(plan.shares.heldShortBy(job))) return [];
+  return others.flatMap(([, jobs]) => listTargets(search, jobs, "shortJob"));
 }
 
 function listOwnLongJobs(search: Search): readonly Target[] {

@@ -2,7 +2,7 @@ import type { JobId, PoolId } from "../../model/ids.ts";
 import { listServers } from "../../model/job/server.ts";
 import { findReservation } from "../../model/job/job-reservation.ts";
 import { priorityPoints, type JobRecord } from "../../model/job/job.ts";
-import { listPreemptors } from "../../model/job/preemption.ts";
+import { listPreemptors, type PreemptionRule } from "../../model/job/preemption.ts";
 import { ownerOf } from "../../model/queueing/need.ts";
 import { requestOf } from "../../state/indexes/job-index.ts";
 import type { PreemptionCost } from "../../state/planning/preemption-cost.ts";
@@ -12,13 +12,7 @@ import { PreemptionCandidates, sumPrices, type Preemptor, type VictimChoice } fr
 import { isOfShortKind, isShort } from "./idle-gpus.ts";
 import type { PendingReleases } from "./pending-releases.ts";
 import type { Planning } from "./planning.ts";
-import {
-  buildRule,
-  outranksRunningJob,
-  type SearchRule,
-  type Unprotected,
-  type VictimRule,
-} from "./victim-rules.ts";
+import { buildRule, outranksRunningJob, type Unprotected, type VictimRule } from "./victim-rules.ts";
 import { nameDiskShortages } from "../../model/job/disk-shortage.ts";
 
 /** Each chain costs a search of all nodes. Beyond so many in one plan, a victim has only its own price. */
@@ -47,7 +41,7 @@ export class VictimSearch {
    *
    * @param lenders the jobs whose reservations the job may use
    */
-  find(job: JobRecord, name: SearchRule, lenders: readonly JobId[] = []): VictimChoice | null {
+  find(job: JobRecord, name: PreemptionRule, lenders: readonly JobId[] = []): VictimChoice | null {
     const rule = this.#buildRule(job, name);
     if (rule === null) return null;
     const preemptor = { job, rule, lenders };
@@ -70,7 +64,7 @@ export class VictimSearch {
     const { view, now } = this.#plan;
     if (findReservation(job) !== null) return false;
     // Its earlier attempts have shown it to be long.
-    if (isOfShortKind(view, job) && !isShort(view, job, now)) return false;
+    if (isOfShortKind(job) && !isShort(job, now)) return false;
     // It must spare a job that has preempted it.
     if (listPreemptors(job).some((id) => view.preemptionCosts.has(id))) return false;
     // Its limit may be too short to be worth some victim's stop.
@@ -78,11 +72,11 @@ export class VictimSearch {
   }
 
   /** A quick test. If it fails, `find` finds nothing. */
-  hasTargets(job: JobRecord, name: SearchRule): boolean {
+  hasTargets(job: JobRecord, name: PreemptionRule): boolean {
     return this.#buildRule(job, name) !== null;
   }
 
-  #buildRule(job: JobRecord, name: SearchRule): VictimRule | null {
+  #buildRule(job: JobRecord, name: PreemptionRule): VictimRule | null {
     return buildRule(name, {
       job,
       plan: this.#plan,

@@ -11,7 +11,7 @@ import { orderGang } from "../placement/near-checkpoint.ts";
 import { Queue } from "../queue/order.ts";
 import { QuotaHeadroom } from "../queue/quota-headroom.ts";
 import { isLargeEnough } from "../../state/capacity.ts";
-import { lagsAt } from "../../state/fair-share.ts";
+import { lagsAt } from "../../state/queue-order.ts";
 import type { JobClass } from "../../state/indexes/job-index.ts";
 import { allBranches, representatives } from "../../state/indexes/order-index.ts";
 import { backoffUntil } from "../../state/interruption.ts";

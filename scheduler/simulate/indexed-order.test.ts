@@ -5,7 +5,7 @@ import { jobId } from "../../model/ids.ts";
 import { UNTRIED, type JobRecord } from "../../model/job/job.ts";
 import { Queue } from "../queue/order.ts";
 import { simulate } from "./simulate.ts";
-import { lagsAt } from "../../state/fair-share.ts";
+import { lagsAt } from "../../state/queue-order.ts";
 import type { StateView } from "../../state/state-view.ts";
 import { TestCluster, testFacts, testSpec } from "../../state/testing/cluster.fixture.ts";
 import { allBranches } from "../../state/indexes/order-index.ts";

@@ -5,7 +5,6 @@ import { isLive, type JobRecord, type RetryCause } from "../../model/job/job.ts"
 import {
   listPreemptors,
   RULE_NAMES,
-  ruleOf,
   type LastPreemption,
   type PreemptedAttempt,
   type PreemptionRule,
@@ -13,7 +12,6 @@ import {
 import { fairPreemptionOf } from "../../model/pool/pool-rules.ts";
 import { isHeldBack } from "../array-limit.ts";
 import { settle, terminating, type ActiveState } from "../finish.ts";
-import { ranUntil } from "../preemption.ts";
 import { whyProtected } from "../protection.ts";
 import { APPLIED, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
@@ -53,7 +51,7 @@ export function preempt(state: State, command: Preempt): ApplyResult {
     const isActive = current?.kind === "starting" || current?.kind === "running";
     if (victim === undefined || !isActive || current.attempt.number !== asked.attempt)
       return stale(`attempt ${asked.attempt} of job ${asked.job} is over`);
-    const rule = ruleOf(asked, victim, job);
+    const rule = asked.rule ?? "priority";
     if (whyProtected(state, victim, rule === "longJob" ? job : chosen, rule, at) !== null)
       return stale(`job ${victim.id} may not be preempted by job ${job.id}`);
     victims.push({ job: victim, current, rule, asked });
@@ -113,7 +111,6 @@ function stop(state: State, victim: Victim, by: JobRecord, at: number): void {
   const leaving = {
     ...job,
     state: current,
-    ...(rule === "longJob" && { gaveWay: { at, ranMs: ranUntil(job, at) } }),
     ...(isRecorded && { preempted: recordPreemption(state, victim, by, at) }),
   };
   const isAtMark = rule !== "priority" && stopsOnlyAtMark(job.spec);

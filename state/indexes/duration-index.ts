@@ -1,60 +1,87 @@
-import { kindOf } from "../../model/queueing/need.ts";
-import type { JobSummary } from "../../model/job/job.ts";
+import sortedBTree from "sorted-btree";
 import { isSidecar } from "../../model/job/components.ts";
+import { isLive, type JobSummary } from "../../model/job/job.ts";
+import { gpusNeeded } from "../../model/queueing/need.ts";
+
+const { default: BTree } = sortedBTree;
+
+/** An estimate comes from so many jobs. */
+export const RECENT_JOBS = 20;
 
 type Job = Pick<JobSummary, "spec" | "submittedBy">;
 
-interface Sum {
-  readonly jobs: number;
-  /** Of `logOf` their times. */
-  readonly logs: number;
-  readonly meanMs: number;
+/** A job that has ended. */
+interface Run {
+  readonly id: number;
+  /** Unix ms. */
+  readonly endedAt: number;
+  /** How long its ranks ran, in all its attempts. */
+  readonly seconds: number;
 }
 
-/** Logarithms are whole multiples of this part, so that a sum is exact in any order. */
-const LOG_SCALE = 2 ** 28;
-const logOf = (seconds: number): number => Math.round(Math.log1p(seconds) * LOG_SCALE);
-
-/** How long the jobs of each kind ran that have succeeded. */
+/** How long each user's jobs have run, however they ended. */
 export class DurationIndex {
-  readonly #sums = new Map<string, Sum>();
-  readonly #onChange: (kind: string) => void;
+  /** By `keysOf`. */
+  readonly #runs = new Map<string, Runs>();
 
-  /** @param onChange is called after the mean of a kind may have changed */
-  constructor(onChange: (kind: string) => void = () => {}) {
-    this.#onChange = onChange;
-  }
-
-  /**
-   * The geometric mean (ms) over jobs of the same kind; null if none has succeeded. One run of a month among trials of
-   * minutes would decide the ordinary mean.
-   */
+  /** The typical run time (ms) of the user's recent jobs of this size, or else of any size; null if none has ended. */
   meanOf(job: Job): number | null {
-    return this.#sums.get(kindOf(job))?.meanMs ?? null;
+    const [ofSize, ofUser] = keysOf(job);
+    return (this.#runs.get(ofSize) ?? this.#runs.get(ofUser))?.meanMs ?? null;
   }
 
   move(before: JobSummary | undefined, job: JobSummary | undefined): void {
-    const [past, present] = [
-      before === undefined ? null : secondsOf(before),
-      job === undefined ? null : secondsOf(job),
-    ];
-    if (past === present) return;
-    if (before !== undefined && past !== null) this.#add(kindOf(before), -1, -logOf(past));
-    if (job !== undefined && present !== null) this.#add(kindOf(job), 1, logOf(present));
+    if (before !== undefined) this.#edit("delete", before);
+    if (job !== undefined) this.#edit("add", job);
   }
 
-  #add(kind: string, moreJobs: number, moreLogs: number): void {
-    const before = this.#sums.get(kind) ?? { jobs: 0, logs: 0 };
-    const [jobs, logs] = [before.jobs + moreJobs, before.logs + moreLogs];
-    if (jobs === 0) this.#sums.delete(kind);
-    else
-      this.#sums.set(kind, { jobs, logs, meanMs: Math.round(Math.expm1(logs / jobs / LOG_SCALE)) * 1_000 });
-    this.#onChange(kind);
+  #edit(action: "add" | "delete", job: JobSummary): void {
+    const run = runOf(job);
+    if (run === null) return;
+    for (const key of keysOf(job)) {
+      const runs = this.#runs.getOrInsertComputed(key, () => new Runs());
+      runs[action](run);
+      if (runs.isEmpty) this.#runs.delete(key);
+    }
   }
 }
 
-/** How long the ranks of the succeeded job ran, in all its attempts; null for any other job. */
-function secondsOf(job: JobSummary): number | null {
-  const { state, used } = job;
-  return state.kind === "succeeded" && used !== undefined && !isSidecar(job) ? used.runSeconds : null;
+class Runs {
+  readonly #newestFirst = new BTree<Run, undefined>([], (a, b) => b.endedAt - a.endedAt || b.id - a.id);
+  /** Computed on first use after a change. */
+  #meanMs: number | null = null;
+
+  get isEmpty(): boolean {
+    return this.#newestFirst.isEmpty;
+  }
+
+  /** The geometric mean: one run of a month among trials of minutes would decide the ordinary one. */
+  get meanMs(): number {
+    if (this.#meanMs !== null) return this.#meanMs;
+    const recent = Iterator.from(this.#newestFirst.keys()).take(RECENT_JOBS).toArray();
+    const logs = recent.reduce((sum, { seconds }) => sum + Math.log1p(seconds), 0);
+    return (this.#meanMs = Math.round(Math.expm1(logs / recent.length)) * 1_000);
+  }
+
+  add(run: Run): void {
+    this.#newestFirst.set(run, undefined);
+    this.#meanMs = null;
+  }
+
+  delete(run: Run): void {
+    this.#newestFirst.delete(run);
+    this.#meanMs = null;
+  }
+}
+
+function keysOf({ spec, submittedBy }: Job): readonly [ofSize: string, ofUser: string] {
+  return [`${gpusNeeded(spec)} ${submittedBy}`, `any ${submittedBy}`];
+}
+
+/** Null for a job that has not ended, or whose ranks never started. */
+function runOf(job: JobSummary): Run | null {
+  const { id, used, history } = job;
+  if (isLive(job) || used === undefined || isSidecar(job)) return null;
+  const { startedAt = null, endedAt = 0 } = history.at(-1) ?? {};
+  return startedAt === null && used.runSeconds === 0 ? null : { id, endedAt, seconds: used.runSeconds };
 }

@@ -12,11 +12,11 @@ import {
   type Priority,
 } from "../../model/job/job.ts";
 import { listNeededTools } from "../../model/job/needed-tools.ts";
-import { nameOfKind } from "../../model/queueing/need.ts";
+import { ownRunMs } from "../../model/queueing/need.ts";
 import { mayLeaveSpot } from "../../model/job/alternatives.ts";
 import { isDeferred } from "../../model/job/job-change.ts";
 import { movesUpFrom, runsUntil } from "../../model/job/time-limits.ts";
-import { isLongRunner, isResumable } from "../protection.ts";
+import { isResumable } from "../protection.ts";
 import { preemptionCostOf, type PreemptionCost } from "../planning/preemption-cost.ts";
 import { SavingIndex } from "./saving-index.ts";
 import { listTightNodes, nameDiskShortages } from "../../model/job/disk-shortage.ts";
@@ -57,8 +57,6 @@ export interface JobClass {
   readonly priority: Priority;
   /** Equal for jobs that ask for the same, whatever their time limits. */
   readonly request: string;
-  /** Since when (Unix ms) its newest job is queued; absent if all jobs are queued since then. */
-  readonly newestFrom?: number;
   /** Sorted by number; never empty. */
   readonly jobs: () => Iterable<JobRecord>;
 }
@@ -72,7 +70,6 @@ export class JobIndex {
   readonly #inBackoff = new Map<JobId, JobRecord>();
   readonly #ending = new Map<JobId, JobRecord>();
   readonly #rising = new Map<JobId, JobRecord>();
-  readonly #yielding = new Map<JobId, JobRecord>();
   readonly #shortOfSpace = new Map<JobId, JobRecord>();
   readonly #retryingSpace = new Map<JobId, JobRecord>();
   readonly #limited = new BTree<Limited, JobRecord>([], (a, b) => a.untilMs - b.untilMs || a.id - b.id);
@@ -110,10 +107,6 @@ export class JobIndex {
     return this.#rising.values();
   }
 
-  yielding(): Iterable<JobRecord> {
-    return this.#yielding.values();
-  }
-
   shortOfSpace(): Iterable<JobRecord> {
     return this.#shortOfSpace.values();
   }
@@ -145,7 +138,6 @@ export class JobIndex {
       this.#prepared,
       this.#ending,
       this.#rising,
-      this.#yielding,
       this.#preemptionCosts,
       this.#inBackoff,
       this.#shortOfSpace,
@@ -171,7 +163,6 @@ export class JobIndex {
     keep(this.#prepared, id, isPrepared(job) ? job : null);
     keep(this.#ending, id, state.kind === "terminating" ? job : null);
     keep(this.#rising, id, movesUpFrom(job) !== null || mayLeaveSpot(job) ? job : null);
-    keep(this.#yielding, id, isLongRunner(job) ? job : null);
     keep(this.#preemptionCosts, id, preemptionCostOf(job));
     this.#count(job, 1);
     keep(this.#shortOfSpace, id, state.kind === "queued" && job.diskShortages !== undefined ? job : null);
@@ -226,11 +217,6 @@ class IndexedJobClass implements JobClass {
     this.request = request;
   }
 
-  get newestFrom(): number {
-    const last = this.tree.maxKey();
-    return (last === undefined ? undefined : this.tree.get(last))?.queuedFrom ?? 0;
-  }
-
   readonly jobs = (): Iterable<JobRecord> => this.tree.values();
 }
 
@@ -242,9 +228,9 @@ function keep<K, V>(map: Map<K, V>, key: K, value: V | null): void {
 /** The key of the job's line. */
 function keyOf(job: JobRecord, request: string): string {
   const { priority, workspace, maxRunSeconds, deadline } = job.spec;
-  // Jobs of one line need the same. Without a time limit, what they need depends on their name, or on their own run.
-  const limit = maxRunSeconds ?? (job.gaveWay === undefined ? `"${nameOfKind(job.spec)}"` : `#${job.id}`);
-  // One with a deadline waits for no smaller jobs.
+  // Jobs of one line need the same.
+  const limit = `${maxRunSeconds === undefined ? "ran" : "limit"} ${ownRunMs(job)}`;
+  // The size of one with a deadline does not count.
   const urgency = deadline === undefined ? "" : "in time";
   return `${priority} ${workspace} ${job.submittedBy} ${limit} ${urgency} ${isResumable(job)} ${request}`;
 }

@@ -49,18 +49,6 @@ export class SummaryTree<Item, Summary> {
     return tree.summary;
   }
 
-  /** The summary of the first items, as long as they pass the test; null if there are none. */
-  summaryWhile(passes: (item: Item) => boolean): Summary | null {
-    let summary: Summary | null = null;
-    for (let tree = this.#root; tree !== null;) {
-      if (passes(tree.item)) {
-        summary = summary === null ? this.#upTo(tree) : this.#rules.join(summary, this.#upTo(tree));
-        tree = tree.right;
-      } else tree = tree.left;
-    }
-    return summary;
-  }
-
   #upTo({ left, item }: Subtree<Item, Summary>): Summary {
     const own = this.#rules.summarize(item);
     return left ? this.#rules.join(this.summary(left), own) : own;

@@ -29,7 +29,6 @@ export interface PlanView extends Pick<
   | "endingJobs"
   | "jobsRetryingSpace"
   | "risingJobs"
-  | "yieldingJobs"
   | "saving"
   | "pointsIn"
   | "preemptionCosts"
@@ -105,7 +104,6 @@ function delegate(view: PlanView): PlanView {
     endingJobs: () => view.endingJobs(),
     jobsRetryingSpace: () => view.jobsRetryingSpace(),
     risingJobs: () => view.risingJobs(),
-    yieldingJobs: () => view.yieldingJobs(),
     saving: view.saving,
     pointsIn: (pool) => view.pointsIn(pool),
     quotas: view.quotas,
@@ -126,9 +124,9 @@ function* linesWith(view: PlanView, jobs: readonly JobRecord[]): Generator<JobCl
   const ids = new Set(jobs.map(({ id }) => id));
   const isOther = ({ id }: JobRecord): boolean => !ids.has(id);
   for (const line of view.jobClasses()) {
-    const { priority, request, newestFrom } = line;
+    const { priority, request } = line;
     const others = (): Iterable<JobRecord> => Iterator.from(line.jobs()).filter(isOther);
-    yield { priority, request, ...(newestFrom === undefined ? {} : { newestFrom }), jobs: others };
+    yield { priority, request, jobs: others };
   }
   for (const job of jobs) yield { priority: job.spec.priority, request: lineOf(job), jobs: () => [job] };
 }
@@ -163,7 +161,6 @@ function withoutJob(view: PlanView, gone: JobRecord, at: number): PlanView {
     preparedJobs: () => without(view.preparedJobs()),
     endingJobs: () => without(view.endingJobs()),
     risingJobs: () => without(view.risingJobs()),
-    yieldingJobs: () => without(view.yieldingJobs()),
     freeCapacities: () => {
       const index = view.freeCapacities();
       for (const { node: name } of activeAttempt(gone)?.parts ?? []) {

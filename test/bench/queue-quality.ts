@@ -1,7 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { FAIR_PREEMPTION } from "../../scheduler/simulate/sharing/compare.ts";
-import { DEFAULT_AGEING_FACTOR } from "../../model/queueing/need.ts";
 import type { DurationRule, QueuePolicy } from "../../scheduler/simulate/queue/choices.ts";
 import { simulateQueue } from "../../scheduler/simulate/queue/queue.ts";
 import { readTrace } from "../../scheduler/simulate/traces/formats.ts";
@@ -14,14 +13,6 @@ import { RawLog, readRawLog, type RawEvent } from "./raw-log.ts";
 const HOUR = 3_600_000;
 export const cluster = Array.from({ length: 8 }, () => 8);
 const seeds = Array.from({ length: 10 }, (_, nth) => 42 + nth);
-/** Multiples of its need for which a job lets smaller ones go first. */
-const AGEING_FACTORS = [
-  DEFAULT_AGEING_FACTOR / 16,
-  DEFAULT_AGEING_FACTOR / 4,
-  DEFAULT_AGEING_FACTOR,
-  4 * DEFAULT_AGEING_FACTOR,
-];
-
 const RUNS: readonly (readonly [policy: QueuePolicy, durations: DurationRule])[] = [
   ["srsf", "known"],
   ["tiresias", "unknown"],
@@ -34,8 +25,8 @@ const RUNS: readonly (readonly [policy: QueuePolicy, durations: DurationRule])[]
  * How long the jobs of Muri's traces take on 64 GPUs, beside replicas of two known policies: SRSF knows how long each job
  * runs, and Tiresias does not. Other traces of that format may be named instead.
  *
- * `--quick` runs each trace once. Otherwise it runs ten times, with each job up to an hour later, and again with other
- * limits on how long a job lets smaller ones go first. `--fair` gives the pool `preemption: fair`.
+ * `--quick` runs each trace once. Otherwise it runs ten times, with each job up to an hour later.
+ * `--fair` gives the pool `preemption: fair`.
  */
 export function run({ rawFile, flags }: BenchArguments): Promise<BenchResult> {
   const isQuick = flags.includes("--quick");
@@ -56,12 +47,6 @@ export function run({ rawFile, flags }: BenchArguments): Promise<BenchResult> {
           ...simulateQueue(moved, cluster, policy, durations, pool),
         });
     }
-    for (const ageingFactor of isQuick ? [] : AGEING_FACTORS)
-      raw.add("stop", {
-        trace,
-        ageingFactor,
-        ...simulateQueue(jobs, cluster, "gpumesh", "limits", { ageingFactor, ...pool }),
-      });
   }
   raw.close();
   return Promise.resolve(compare(readRawLog(rawFile)));
@@ -102,14 +87,9 @@ function compare(events: readonly RawEvent[]): BenchResult {
       limits: ratio("makespanS", "limits", "tiresias"),
     };
     const unknownToTiresias = ratio("avgJctS", "unknown", "tiresias");
-    const curve = own
-      .filter((event) => event["ageingFactor"] !== undefined)
-      .map(({ ageingFactor, avgJctS, p99JctS }) => ({ ageingFactor, avgJctS, p99JctS }));
     const cells = [...Object.values(meanToSrsf), ...Object.values(makespanToTiresias), unknownToTiresias];
     lines.push(`${trace.padEnd(17)}${cells.map((cell) => cell.toFixed(3).padEnd(10)).join("")}`);
-    for (const { ageingFactor, avgJctS, p99JctS } of curve)
-      lines.push(`  ageing factor ${ageingFactor}: mean ${avgJctS} s, 99th percentile ${p99JctS} s`);
-    result[trace] = { meanToSrsf, makespanToTiresias, unknownToTiresias, ...(curve.length > 0 && { curve }) };
+    result[trace] = { meanToSrsf, makespanToTiresias, unknownToTiresias };
   }
   return { table: lines.join("\n"), result };
 }

@@ -6,7 +6,7 @@ import { describeFairPreemption } from "../../../scheduler/explain/fair-preempti
 import { warnOfPlannedStop } from "../../../scheduler/explain/planned-stops.ts";
 import { describePreempted } from "../../../scheduler/explain/preempted.ts";
 import { startTimesOf } from "../../../scheduler/explain/start/start-times.ts";
-import { describeTurn } from "../../../scheduler/explain/turn.ts";
+import { describePenalty } from "../../../scheduler/explain/penalty.ts";
 import { describeLosses } from "../../../scheduler/explain/unsaved-work.ts";
 import { explainQueued } from "../../../scheduler/explain/wait.ts";
 import type { Explanation } from "../../../proto/gen/gpumesh/v1/Explanation.ts";
@@ -62,7 +62,7 @@ export function explainCalls(decide: Decide) {
       outcome: "waits",
       summary: isDeferred(job)
         ? withDownloadStatus(cause, job.spec, context)
-        : withTurn(cause, view, job, now),
+        : withPenalty(cause, job, { view, user, now }),
       wait,
       changes,
       ...starts,
@@ -97,7 +97,7 @@ export function explainCalls(decide: Decide) {
     const changes = suggestChanges(forecast, job, { view, user, now });
     return {
       outcome: "waits",
-      summary: withTurn(withVictims(summary, job, { view, user, now }), view, job, now),
+      summary: withPenalty(withVictims(summary, job, { view, user, now }), job, { view, user, now }),
       wait: presentWait(reason),
       changes,
       ...startsOf(view, job, now),
@@ -150,9 +150,9 @@ function withVictims(summary: string, job: JobRecord, { view, user, now }: Viewp
   return victims === null ? summary : `${summary}; ${victims}`;
 }
 
-function withTurn(summary: string, ...asked: Parameters<typeof describeTurn>): string {
-  const turn = describeTurn(...asked);
-  return turn === null ? summary : `${summary}; ${turn}`;
+function withPenalty(summary: string, job: JobRecord, { view, user, now }: Viewpoint): string {
+  const penalty = describePenalty({ view, job, now, visibility: Visibility.forUser(view, user) });
+  return penalty === null ? summary : `${summary}; ${penalty}`;
 }
 
 function startsOf(...asked: Parameters<typeof startTimesOf>): Pick<Explanation, "starts"> {

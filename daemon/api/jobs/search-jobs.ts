@@ -6,7 +6,7 @@ import type { SearchJobsReply } from "../../../proto/gen/gpumesh/v1/SearchJobsRe
 import type { SearchJobsRequest__Output as Search } from "../../../proto/gen/gpumesh/v1/SearchJobsRequest.ts";
 import { workspaceOfJob } from "../../../scheduler/admission/workspaces.ts";
 import { describePreempted } from "../../../scheduler/explain/preempted.ts";
-import { describeSize } from "../../../scheduler/explain/turn.ts";
+import { describeSize } from "../../../scheduler/explain/penalty.ts";
 import { describeUnsavedWork, listActive } from "../../../scheduler/explain/unsaved-work.ts";
 import { defined } from "../../../model/defined.ts";
 import { summarizeCommand } from "../../../model/job/describe-command.ts";

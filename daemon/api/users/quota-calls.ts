@@ -85,7 +85,7 @@ export async function listShares(
       visibility.showsPool(pool) && (kind === "user" ? visibility.showsUsageOf(name) : isSeen(name)),
   );
   return {
-    shares: shares.map(({ pool, kind, name, gpus, slots, gpuSeconds, slotSeconds, lagMs }) => ({
+    shares: shares.map(({ pool, kind, name, gpus, slots, gpuSeconds, slotSeconds, lagMs, heldMs }) => ({
       pool,
       [kind]: name,
       gpus,
@@ -93,6 +93,7 @@ export async function listShares(
       gpuHours: gpuSeconds / 3_600,
       slotHours: slotSeconds / 3_600,
       lagSeconds: lagMs / 1_000,
+      heldLagSeconds: heldMs / 1_000,
     })),
   };
 }

@@ -6,7 +6,7 @@ import type { StateView } from "../../../state/state-view.ts";
 import { findDiskCause, type DiskCause } from "../../../model/node/disk-fault.ts";
 import type { Finding } from "../../../model/node/finding.ts";
 import { formatInstant } from "../../../model/text/instant.ts";
-import { durationText } from "../turn.ts";
+import { durationText } from "../penalty.ts";
 import type { Examined } from "./outcomes.ts";
 
 const DAY_MS = 86_400_000;

@@ -5,7 +5,7 @@ import { catalogue, holdersOf, type Artifact } from "../../../state/artifacts/ca
 import { checkpointStatus } from "../checkpoint-status.ts";
 import { count } from "../demand.ts";
 import { nameLosses } from "../storage.ts";
-import { durationText } from "../turn.ts";
+import { durationText } from "../penalty.ts";
 import type { Examined } from "./outcomes.ts";
 import { isSidecar } from "../../../model/job/components.ts";
 import { listRecords } from "../../../state/components.ts";

@@ -1,15 +1,15 @@
 import type { PoolId } from "../../../model/ids.ts";
 import { thousandthsEach, WHOLE_GPU } from "../../../model/job/gpu-part.ts";
-import { isLive, type JobRecord, type JobSummary } from "../../../model/job/job.ts";
-import { ownerOf, ageingLimitMs, workOf } from "../../../model/queueing/need.ts";
+import { priorityPoints, type JobRecord, type JobSummary } from "../../../model/job/job.ts";
+import { ownerOf } from "../../../model/queueing/need.ts";
 import { standsSince } from "../../../model/queueing/queue-position.ts";
-import { lagsAt } from "../../../state/fair-share.ts";
 import { isPreemptibleBy } from "../../../state/preemption.ts";
 import { backfillsFor } from "../../../state/protection.ts";
-import { letsSmallerGo, needIn } from "../../../state/queue-order.ts";
 import type { StateView } from "../../../state/state-view.ts";
 import type { Load } from "./forecast-sample.ts";
 import { listComponents } from "../../../model/job/components.ts";
+import { penaltiesAt } from "../../../state/queue-order.ts";
+import { totalMs } from "../../../model/queueing/penalty.ts";
 
 /** A job whose run time is not certain. Times are in ms from now. */
 export interface Expected extends Omit<Load, "runMs"> {
@@ -25,8 +25,7 @@ export interface ForecastInput {
   readonly running: readonly Expected[];
   /** Those that go before it, or may still do so. */
   readonly waiting: readonly Expected[];
-  readonly newestAt: number;
-  /** The owner's earlier jobs, the oldest first; none where jobs that come later cannot go first. */
+  /** The pool's earlier jobs of the same priority, the oldest first. */
   readonly came: readonly (Expected & { readonly at: number })[];
   /** Which part of their time limits the newest jobs of the pool have used that succeeded. */
   readonly usedOfLimits: readonly number[];
@@ -36,8 +35,6 @@ export interface ForecastInput {
 const PAST_JOBS_MAX = 2_000;
 /** With more jobs that run or may go first, an answer would hold up the leader. */
 export const JOBS_MAX = 2_000;
-/** Earlier than any time, and exact. */
-const LONG_AGO = -(2 ** 50);
 
 /**
  * Null if the mesh makes machines for the pool, if the queue is too long, or if a job that runs or may go first has no time limit. What jobs like it took before
@@ -49,12 +46,19 @@ export function forecastInputOf(view: StateView, job: JobRecord, now: number): F
   const { pool } = job.spec;
   if (view.cloud.plans.has(pool)) return null;
   const isOfPool = ({ spec }: JobSummary): boolean => spec.pool === pool;
-  const rivals = letsSmallerGo(view, job) && needIn(view, job) !== null ? ownerOf(job) : null;
-  const lagOf = lagsAt(view, now);
-  const placeOf = (one: JobRecord): number => standsSince(one) + lagOf(one);
+  const penaltyOf = penaltiesAt(view, now);
+  const points = priorityPoints(job.spec.priority);
+  // The numbers of jobs, in 1,024ths of a ms, decide a tie.
+  const placeOf = (one: JobSummary): number =>
+    standsSince(one) -
+    standsSince(job) +
+    job.queuedFrom -
+    now +
+    totalMs(penaltyOf(one)) +
+    (one.id - job.id) / 1_024;
   const place = placeOf(job);
   const mayGoFirst = (one: JobRecord): boolean =>
-    one.id !== job.id && isOfPool(one) && (ownerOf(one) === rivals || placeOf(one) <= place);
+    one.id !== job.id && isOfPool(one) && (ownerOf(one) === ownerOf(job) || placeOf(one) <= place);
   // The job preempts the other ones as soon as that frees enough.
   const isInTheWay = (one: JobRecord): boolean =>
     isOfPool(one) && !backfillsFor(one, job) && !isPreemptibleBy(one, job);
@@ -70,35 +74,24 @@ export function forecastInputOf(view: StateView, job: JobRecord, now: number): F
     return null;
 
   const { all, gpusOf } = sizesIn(view, pool);
-  const expected = (one: JobSummary): Expected => {
-    const need = needIn(view, one);
-    // A summary does not say whether the job had a deadline.
-    const isPatient = need !== null && ownerOf(one) === rivals && (!isLive(one) || letsSmallerGo(view, one));
-    return {
-      gpus: gpusOf(one),
-      work: need === null ? 0 : workOf(need),
-      ageingDeadline: isPatient
-        ? one.queuedFrom + ageingLimitMs(need) - now
-        : one === job
-          ? LONG_AGO / 2
-          : LONG_AGO + one.id,
-      limitMs: (one.spec.maxRunSeconds ?? 0) * 1_000,
-      ranMs: one.state.kind === "running" ? now - one.state.startedAt : 0,
-    };
-  };
+  const expected = (one: JobSummary): Expected => ({
+    gpus: gpusOf(one),
+    standsSince: placeOf(one),
+    limitMs: (one.spec.maxRunSeconds ?? 0) * 1_000,
+    ranMs: one.state.kind === "running" ? now - one.state.startedAt : 0,
+  });
   const past = [...view.jobNumbers().take(PAST_JOBS_MAX)]
     .flatMap((id) => view.jobs.get(id) ?? [])
     .filter((one) => isOfPool(one) && hasLimit(one))
     .toReversed();
   const came = past
-    .filter((one) => ownerOf(one) === rivals)
+    .filter((one) => priorityPoints(one.spec.priority) === points)
     .map((one) => ({ ...expected(one), ranMs: 0, at: one.queuedFrom - now }));
   return {
     own: expected(job),
     freeGpus: running.reduce((free, one) => free - gpusOf(one), all),
     running: running.map(expected),
     waiting: waiting.map(expected),
-    newestAt: came.at(-1)?.at ?? 0,
     came,
     usedOfLimits: past.flatMap(({ state, used, spec }) =>
       state.kind === "succeeded" && used !== undefined ? used.runSeconds / (spec.maxRunSeconds ?? 1) : [],

@@ -4,10 +4,8 @@ import { Heap } from "./heap.ts";
 export interface Load {
   readonly gpus: number;
   readonly runMs: number;
-  /** Of the jobs that wait, the one with the least goes first. */
-  readonly work: number;
-  /** Once a job has come after this time, this one goes before all that are still patient. */
-  readonly ageingDeadline: number;
+  /** When it was queued, with its penalty and priority counted in. The earliest goes first. */
+  readonly standsSince: number;
 }
 
 /** One way in which things may go. */
@@ -16,8 +14,6 @@ export interface ForecastSample {
   readonly freeGpus: number;
   readonly running: readonly Pick<Load, "gpus" | "runMs">[];
   readonly waiting: readonly Load[];
-  /** When the newest of them came. */
-  readonly newestAt: number;
   /** Asked whenever a job ends: whether jobs that fit now pass those that do not. */
   readonly backfills: () => boolean;
   /** In the order in which they come. */
@@ -35,23 +31,17 @@ export function startIn(course: ForecastSample, own: Load): number {
   const queue = new Waiting();
   for (const { gpus, runMs } of running) ends.add(runMs, gpus);
   for (const load of [...waiting, own]) queue.add(load);
-  let { freeGpus, newestAt } = course;
+  let { freeGpus } = course;
   let next = coming.next();
   for (let end = ends.first; end !== undefined; end = ends.first) {
     const now = end.key;
     ends.removeFirst();
     freeGpus += end.value;
-    for (
-      ;
-      next.done !== true && next.value.at <= now && newestAt < own.ageingDeadline;
-      next = coming.next()
-    ) {
-      newestAt = next.value.at;
+    for (; next.done !== true && next.value.at <= Math.min(now, own.standsSince); next = coming.next())
       queue.add(next.value.load);
-    }
     const mayPass = backfills();
     for (;;) {
-      const first = queue.first(newestAt, mayPass ? freeGpus : Infinity);
+      const first = queue.first(mayPass ? freeGpus : Infinity);
       if (first === undefined || first.gpus > freeGpus) break;
       if (first === own) return now;
       queue.remove(first);
@@ -64,33 +54,24 @@ export function startIn(course: ForecastSample, own: Load): number {
 
 /** The waiting jobs, by their number of GPUs. */
 class Waiting {
-  readonly #sizes = new Map<number, { readonly byWork: Heap<Load>; readonly byStarvation: Heap<Load> }>();
-  readonly #gone = new Set<Load>();
+  readonly #sizes = new Map<number, Heap<Load>>();
 
   add(load: Load): void {
-    const size = this.#sizes.get(load.gpus) ?? { byWork: new Heap(), byStarvation: new Heap() };
-    this.#sizes.set(load.gpus, size);
-    size.byWork.add(load.work, load);
-    size.byStarvation.add(load.ageingDeadline, load);
+    this.#sizes.getOrInsertComputed(load.gpus, () => new Heap()).add(load.standsSince, load);
   }
 
-  remove(load: Load): void {
-    this.#gone.add(load);
+  /** Only for the first of its size. */
+  remove({ gpus }: Load): void {
+    this.#sizes.get(gpus)?.removeFirst();
   }
 
   /** The first in the order among those with at most so many GPUs. */
-  first(newestAt: number, gpusMax: number): Load | undefined {
-    let [impatient, smallest]: (Load | undefined)[] = [];
-    for (const [gpus, { byWork, byStarvation }] of this.#sizes) {
-      const [small, old] = gpus > gpusMax ? [] : [this.#firstOf(byWork), this.#firstOf(byStarvation)];
-      if (small !== undefined && small.work < (smallest?.work ?? Infinity)) smallest = small;
-      if (old !== undefined && old.ageingDeadline <= (impatient?.ageingDeadline ?? newestAt)) impatient = old;
+  first(gpusMax: number): Load | undefined {
+    let first: Load | undefined;
+    for (const [gpus, size] of this.#sizes) {
+      const load = gpus > gpusMax ? undefined : size.first?.value;
+      if (load !== undefined && load.standsSince < (first?.standsSince ?? Infinity)) first = load;
     }
-    return impatient ?? smallest;
-  }
-
-  #firstOf(heap: Heap<Load>): Load | undefined {
-    while (heap.first !== undefined && this.#gone.has(heap.first.value)) heap.removeFirst();
-    return heap.first?.value;
+    return first;
   }
 }

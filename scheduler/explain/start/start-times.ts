@@ -80,18 +80,17 @@ function startOfCourse(
   coming: IteratorObject<Came, void>,
   random: () => number,
 ): number {
-  const { own, freeGpus, newestAt, running, waiting } = forecastInput;
+  const { own, freeGpus, running, waiting } = forecastInput;
   // Before any job has succeeded, all jobs of a course use the same part of their limits.
   const usedOfLimits =
     forecastInput.usedOfLimits.length > 0 ? forecastInput.usedOfLimits : [0.3 + 0.7 * random()];
   const load = (job: Expected): Load => {
-    const { gpus, work, ageingDeadline } = job;
-    return { gpus, work, ageingDeadline, runMs: restOf(job, usedOfLimits, random) };
+    const { gpus, standsSince } = job;
+    return { gpus, standsSince, runMs: restOf(job, usedOfLimits, random) };
   };
   const backfilling = random();
   const course = {
     freeGpus,
-    newestAt,
     running: running.map(load),
     waiting: waiting.map(load),
     coming: coming.map((job) => ({ at: job.at, load: load(job) })),
@@ -117,7 +116,7 @@ function* again(came: readonly Came[], backMs: number, phase: number): Generator
     const laterMs = (nth + 1 - phase) * roundMs + SAME_BURST_MS;
     for (const job of round)
       if (job.at + laterMs > 0)
-        yield { ...job, at: job.at + laterMs, ageingDeadline: job.ageingDeadline + laterMs };
+        yield { ...job, at: job.at + laterMs, standsSince: job.standsSince + laterMs };
   }
 }
 

@@ -18,7 +18,7 @@ export function simulateQueue(
   cluster: Cluster,
   policy: QueuePolicy,
   durations: DurationRule,
-  options: Pick<SimulationOptions, "ageingFactor" | "preemption" | "onEnded"> = {},
+  options: Pick<SimulationOptions, "preemption" | "onEnded"> = {},
 ): QueueMetrics {
   const tasks = tasksOf(jobs, cluster, durations);
   const possible = tasks.filter((task) => couldRun(task, cluster));

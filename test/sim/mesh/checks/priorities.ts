@@ -5,7 +5,7 @@ import { fairPreemptionOf } from "../../../../model/pool/pool-rules.ts";
 import { Draft } from "../../../../scheduler/placement/draft.ts";
 import { keepFree } from "../../../../scheduler/placement/job-reservation.ts";
 import { findPlacement } from "../../../../scheduler/placement/gang.ts";
-import { lagsAt } from "../../../../state/fair-share.ts";
+import { lagsAt } from "../../../../state/queue-order.ts";
 import { backoffUntil } from "../../../../state/interruption.ts";
 import type { StateView } from "../../../../state/state-view.ts";
 import type { Verdict } from "../../verdict.ts";

@@ -1,6 +1,5 @@
 import type { Command, Preempt } from "../../../../model/command.ts";
 import type { JobId } from "../../../../model/ids.ts";
-import { ruleOf } from "../../../../model/job/preemption.ts";
 import { span } from "../../../../model/text/span.ts";
 import { STEP_MS } from "../programs.ts";
 import type { Mesh } from "../simulation.ts";
@@ -37,7 +36,7 @@ export class StatedLoss {
     for (const asked of command.victims) {
       const run = this.#work.find(asked);
       const victim = view.liveJob(asked.job);
-      if (run && job && victim && ruleOf(asked, victim, job) !== "priority")
+      if (run && job && victim && asked.rule !== undefined)
         this.#proposed.set(keyOf(command, asked.job), { run, workMs: run.workMs });
     }
   }
