@@ -315,6 +315,8 @@ export interface SetPool extends Pick<PoolSettings, "healthChecks" | "volumes" |
   readonly setupTask: Omit<SetupTask, "version"> | null;
   /** Absent if it stays as it is. */
   readonly order?: QueueOrder;
+  /** Absent if it stays as it is, unless `rules` have fair preemption. */
+  readonly preemption?: "priority";
   /** The command is stale unless the pool's settings still have this version; 0 stands for none. */
   readonly replaces?: number;
 }

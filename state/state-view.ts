@@ -62,6 +62,8 @@ export interface Mesh extends MeshKeys, StoredSecrets {
   readonly pools?: PoolsSettings;
   /** Pools that are not here serve their queue by need. */
   readonly queueOrders?: QueueOrders;
+  /** The pools with `preemption: priority`, sorted. Absent before format 10, where that is the default. */
+  readonly priorityPools?: readonly PoolId[];
   /** Sorted by name; absent before the first one. */
   readonly dataSets?: readonly DataSet[];
   /** Sorted by name; absent for none. */

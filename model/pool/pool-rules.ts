@@ -26,6 +26,8 @@ export interface FairPreemption {
 
 export const MIN_RUN_SECONDS_DEFAULT = 1_800;
 
+const DEFAULT_PREEMPTION: FairPreemption = { minRunSeconds: MIN_RUN_SECONDS_DEFAULT };
+
 /** The `defaults`, `limits` and `preemption` of a pool file. */
 export interface PoolRules {
   readonly defaults: JobDefaults;
@@ -33,14 +35,16 @@ export interface PoolRules {
   readonly preemption?: FairPreemption;
 }
 
-export type Pools = { readonly pools?: PoolsSettings } | null;
+export type Pools = { readonly pools?: PoolsSettings; readonly priorityPools?: readonly PoolId[] } | null;
 
 export function poolRules(mesh: Pools, pool: string): PoolRules {
   return mesh?.pools?.[poolId(pool)]?.rules ?? { defaults: {}, limits: {} };
 }
 
+/** Undefined for a pool with `preemption: priority`. */
 export function fairPreemptionOf(mesh: Pools, pool: PoolId): FairPreemption | undefined {
-  return mesh?.pools?.[pool]?.rules?.preemption;
+  const isFairByDefault = mesh?.priorityPools?.includes(pool) === false;
+  return mesh?.pools?.[pool]?.rules?.preemption ?? (isFairByDefault ? DEFAULT_PREEMPTION : undefined);
 }
 
 /** Gives the defaults of the pool of this name. */

@@ -60,7 +60,7 @@ export interface SimulatedAttempt {
 export interface SimulationOptions extends CycleOptions {
   /** How the default pool orders its queue; absent for its default. */
   readonly order?: QueueOrder;
-  /** Gives the default pool `preemption: fair`. */
+  /** Absent for a pool with `preemption: priority`. */
   readonly preemption?: FairPreemption;
   /** While jobs wait, the scheduler also decides at each multiple of this time (ms). */
   readonly decideEveryMs?: number;
@@ -140,8 +140,8 @@ class Simulation {
     const { order, preemption } = options;
     const rules = preemption && { defaults: {}, limits: {}, preemption };
     const settings = { pool: DEFAULT_POOL, setupTask: null, healthChecks: [], ...defined({ order, rules }) };
-    if (order !== undefined || rules !== undefined)
-      this.#apply({ kind: "setPool", at: this.#now, requestId: "order", ...settings });
+    const choice = preemption === undefined && ({ preemption: "priority" } as const);
+    this.#apply({ kind: "setPool", at: this.#now, requestId: "order", ...settings, ...choice });
   }
 
   run(): readonly SimulatedEnd[] {
@@ -277,14 +277,9 @@ class Simulation {
     const { startedAt } = progress;
     if (checkpointEveryMs === Infinity) return;
     if (spec.checkpoint !== undefined) return this.#planSave({ job: id, attempt }, startedAt);
-    const yieldsAfterSaves = spec.maxRunSeconds === undefined && spec.savesOnNotice !== true;
     // The saves of other jobs change no decision, and to tell them would take most of the time.
-    if (yieldsAfterSaves || spec.deadline !== undefined || priorityPoints(spec.priority) < this.#topPriority)
+    if (spec.deadline !== undefined || priorityPoints(spec.priority) < this.#topPriority)
       this.#saves.plan(startedAt + checkpointEveryMs, { job: id, attempt });
-    if (!yieldsAfterSaves) return;
-    // So would a decision after each save.
-    for (let ms = checkpointEveryMs; startedAt + ms < endsAt; ms *= 2)
-      this.#events.plan(startedAt + ms, { kind: "due" });
   }
 
   #planSave({ job, attempt }: JobAttempt, after: number): void {

@@ -24,6 +24,7 @@ export function initialiseMesh(state: State, command: InitialiseMesh): ApplyResu
     founder: command.founder,
     format: command.format,
     userIsolation: true,
+    priorityPools: [],
     ...(command.ownJobsOnly && { ownJobsOnly: true }),
     recoveryEpoch: 0,
     recoveredAt: null,

@@ -39,7 +39,10 @@ export function setPool(state: State, command: SetPool, index: number): ApplyRes
     };
     const pools = { ...mesh.pools, [pool]: settings };
     const queueOrders = order && { queueOrders: { ...mesh.queueOrders, [pool]: order } };
-    putPools(state, { ...mesh, pools, ...queueOrders });
+    const chosen = new Set(mesh.priorityPools);
+    if (rules?.preemption !== undefined) chosen.delete(pool);
+    else if (command.preemption === "priority") chosen.add(pool);
+    putPools(state, { ...mesh, pools, ...queueOrders, priorityPools: [...chosen].toSorted() });
     forgetFailures(state, pool);
     return APPLIED;
   });
