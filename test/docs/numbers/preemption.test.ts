@@ -5,19 +5,18 @@ import { LOOK_EVERY_MS, LOOK_SHARE } from "../../../daemon/checkpoints/shared-st
 import { STOP_GRACE_MS } from "../../../daemon/leader/timing.ts";
 import { FROZEN_MS_MAX } from "../../../daemon/node/mark-calls.ts";
 import { TURNS_MAX } from "../../../scheduler/explain/coming-preemptions.ts";
-import { AT_MARK_MS, UNSAVED_MS_MAX } from "../../../model/job/declared-saves.ts";
+import { AT_MARK_MS, UNSAVED_MS_MAX, UNSAVED_DURING_WAIT_MS_MAX } from "../../../model/job/declared-saves.ts";
 import { NOTICE_MS, PRIORITY_POINTS_MAX } from "../../../model/job/job.ts";
 import { SHORT_MS_MAX } from "../../../model/job/short-job.ts";
 import { STOP_GRACE_SECONDS_MAX } from "../../../model/job/time-limits.ts";
 import { MIN_RUN_SECONDS_DEFAULT } from "../../../model/pool/pool-rules.ts";
-import { DEFAULT_AGEING_FACTOR, LENDING_FACTOR, SLOTS_PER_GPU } from "../../../model/queueing/need.ts";
+import { SLOTS_PER_GPU, DEFAULT_RUN_MS } from "../../../model/queueing/need.ts";
 import { STEP_MS } from "../../../model/queueing/queue-position.ts";
 import { RETURN_SLACK_MS } from "../../../scheduler/preempt/backfill.ts";
 import { FEW_GPUS } from "../../../scheduler/preempt/idle-gpus.ts";
 import { GAIN_MS_MIN, STARVATION_LIMIT_MS } from "../../../scheduler/preempt/job-reservations.ts";
-import { ATTEMPT_MS_MIN, FACTOR as LONG_JOB_FACTOR } from "../../../scheduler/preempt/long-runners.ts";
+import { FACTOR as LONG_JOB_FACTOR } from "../../../scheduler/preempt/long-runners.ts";
 import { WAIT_MS_MAX, WAIT_SHARE } from "../../../scheduler/preempt/wait-for-save.ts";
-import { HELD_ON_SECONDS } from "../../../state/fair-share.ts";
 import { RETURN_OVERDUE_MS } from "../../../state/held-nodes.ts";
 import { HORIZON_MS } from "../../../state/nodes/planned-stops.ts";
 import { ASSUMED_BYTES_PER_MS, PREEMPTIONS_MAX, PREPARATION_MS_MIN } from "../../../state/preemption.ts";
@@ -31,6 +30,8 @@ import {
 } from "../../../state/protection.ts";
 import { count, days, hours, itStates, minutes, percent, seconds } from "./stated.ts";
 import { COUNTED_MS, FOR_SPACE_MAX, PREEMPTION_BACKOFF } from "../../../model/job/vain-preemptions.ts";
+import { HELD_PENALTY_MS, SIZE_PENALTY_MS, USE_PENALTY_MS_MAX } from "../../../model/queueing/penalty.ts";
+import { RECENT_JOBS } from "../../../state/indexes/duration-index.ts";
 
 itStates("docs/jobs/preemption.md", [
   `at any moment, up to ${PREEMPTIONS_MAX} times`,
@@ -56,12 +57,12 @@ itStates("docs/reference/preemption.md", [
   `has used ${LONG_JOB_FACTOR} times the GPU time`,
   `After ${UNSAVED_IN_A_ROW_MAX} preemptions in a row`,
   `leave up to ${FEW_GPUS} GPUs idle`,
-  `hold at most ${FEW_GPUS} GPUs already`,
+  `short jobs hold at most ${FEW_GPUS} GPUs`,
   `time limit is ${hours(SHORT_MS_MAX)} or less`,
   `end at most ${minutes(RETURN_SLACK_MS)} after`,
   `${RUN_PER_ABSENCE} times as long as it was away`,
   `stay reserved until ${minutes(RETURN_OVERDUE_MS)} after`,
-  `within ${minutes(UNSAVED_MS_MAX)} after a mark`,
+  `within ${minutes(UNSAVED_MS_MAX)} after a mark, or ${minutes(UNSAVED_DURING_WAIT_MS_MAX)} after one`,
   `${RUN_PER_STOP} times its _restart cost_`,
   `size at ${(ASSUMED_BYTES_PER_MS * 8) / 1e6} Gbit/s`,
   `if it took ${seconds(PREPARATION_MS_MIN)} or more`,
@@ -81,18 +82,16 @@ itStates("docs/internals/checkpoints.md", [
 
 itStates("docs/operating/scheduling.md", [
   `${count(PRIORITY_POINTS_MAX)} points is worth ${days(STEP_MS)}`,
-  `a penalty of ${hours(STEP_MS / 4)}`,
-  `overtake it for ${DEFAULT_AGEING_FACTOR} hours per GPU-hour`,
+  `always less than ${days(STEP_MS)}`,
 ]);
 
 itStates("docs/reference/scheduling.md", [
   `first ${minutes(STARVATION_LIMIT_MS)} in the queue`,
   `looks ${days(HORIZON_MS)} ahead`,
-  `charged ${hours(HELD_ON_SECONDS * 1_000)} in advance`,
+  `${hours(SIZE_PENALTY_MS)} × log`,
+  `${hours(HELD_PENALTY_MS)} × the share`,
+  `${hours(USE_PENALTY_MS_MAX)} × _d_`,
   `${SLOTS_PER_GPU} CPU slots count as one GPU`,
-  `overtake a job for ${DEFAULT_AGEING_FACTOR} hours per GPU-hour`,
-  `has used ${LONG_JOB_FACTOR} times the GPU-hours`,
-  `at least ${hours(ATTEMPT_MS_MIN)} since it last started`,
-  `preempted at most ${PREEMPTIONS_MAX} times`,
-  `within ${LENDING_FACTOR} hours per GPU-hour`,
+  `their last ${RECENT_JOBS} jobs`,
+  `${hours(DEFAULT_RUN_MS)} for a new user`,
 ]);
