@@ -1,4 +1,4 @@
-import { findReservation } from "../model/job/job-reservation.ts";
+import { isOwedStart } from "../model/job/job-reservation.ts";
 import type { JobRecord, JobSpec, JobSummary } from "../model/job/job.ts";
 import { holderKey, poolDays, poolPart, type Holder } from "../model/queueing/account.ts";
 import { needOf, orderOf, ownerOf, type Need } from "../model/queueing/need.ts";
@@ -60,12 +60,12 @@ export function penaltiesAt(view: QueueView, now: number): (job: JobSummary) => 
 /**
  * How much later (ms) a job stands in the queue than by its time and priority.
  *
- * It is 0 for a job that others were preempted for. Otherwise those jobs would stand before it when they are queued
- * again, take their places back, and be preempted again.
+ * It is 0 for a job that is owed a start. Otherwise its victims or any smaller job would take its place, and the stop
+ * would have been in vain.
  *
  * @returns a function that is valid until the state changes
  */
 export function lagsAt(view: QueueView, now: number): (job: JobRecord) => number {
   const penaltyOf = penaltiesAt(view, now);
-  return (job) => (findReservation(job)?.kind === "immediate" ? 0 : totalMs(penaltyOf(job)));
+  return (job) => (isOwedStart(job) ? 0 : totalMs(penaltyOf(job)));
 }

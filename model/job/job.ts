@@ -288,8 +288,8 @@ export type RetryCause =
    * found it so. With `isOfSpace` a node lacked disk space: that brings no back-off, and only passes the count on.
    */
   | { readonly kind: "outage"; readonly of: Outage; readonly inARow: number; readonly isOfSpace?: true }
-  /** An operator wants a node to be free, the job moves up, or its nodes' images differ. This counts against no limit. */
-  | { readonly kind: "move" }
+  /** An operator wants a node to be free, the job moves `up`, or its nodes' images differ. This counts against no limit. */
+  | { readonly kind: "move"; readonly up?: true }
   /** It reached its time limit, and has `onTimeLimit: requeue`. */
   /** `isStalled`: the attempt has left nothing new to resume from. */
   | { readonly kind: "timeLimit"; readonly isStalled?: true }

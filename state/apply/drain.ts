@@ -69,7 +69,8 @@ export function moveGang(state: State, command: MoveGang): ApplyResult {
   }
   const reason = command.up === true ? whyUp(job, command.at) : whyAway(state, job, command.at);
   if (reason === null) return stale(`job ${job.id} has to leave none of its nodes now`);
-  const outcome = { kind: "retry", cause: { kind: "move" }, reason } as const;
+  const cause = { kind: "move", ...(command.up === true && { up: command.up }) } as const;
+  const outcome = { kind: "retry", cause, reason } as const;
   settle(state, job, terminating(job.state, job.state.attempt, outcome), command.at);
   return APPLIED;
 }

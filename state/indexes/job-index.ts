@@ -11,6 +11,7 @@ import {
   type JobSummary,
   type Priority,
 } from "../../model/job/job.ts";
+import { isOwedStart } from "../../model/job/job-reservation.ts";
 import { listNeededTools } from "../../model/job/needed-tools.ts";
 import { ownRunMs } from "../../model/queueing/need.ts";
 import { mayLeaveSpot } from "../../model/job/alternatives.ts";
@@ -238,7 +239,8 @@ function keyOf(job: JobRecord, request: string): string {
 /** The request of the job's line. */
 export function lineOf(job: JobRecord): string {
   const { id, state, spec, attempts } = job;
-  if (state.kind === "queued" && state.room !== undefined) return `reservation of job ${id}`;
+  if (isOwedStart(job) || (state.kind === "queued" && state.room !== undefined))
+    return `reservation of job ${id}`;
   // Its sidecars may have limits from earlier attempts too.
   return spec.sidecars && attempts > 0 ? `components of job ${id}` : requestOfJob(job);
 }
