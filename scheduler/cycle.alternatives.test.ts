@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { clusterOf, gpus, plan, runFor, secrets, step } from "./cycle.fixture.ts";
+import { clusterOf, gpus, orderByArrival, plan, runFor, secrets, step } from "./cycle.fixture.ts";
 import { cycle } from "./cycle.ts";
 import { Forecast } from "./explain/decision.ts";
 import { feasibility } from "./explain/feasibility.ts";
@@ -134,6 +134,7 @@ describe("a job with alternatives", () => {
 
   it("holds back no smaller job, and each task of an array chooses for itself", () => {
     const cluster = mixed();
+    orderByArrival(cluster);
     const array = cluster.submitArray(3, null, either);
     const small = cluster.submit(on("V100", gpus(1)));
     step(cluster);

@@ -1,12 +1,13 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import { gpus, runFor, step } from "./cycle.fixture.ts";
 import { nextDue } from "./cycle.ts";
-import { describeTurn } from "./explain/penalty.ts";
+import { describePenalty } from "./explain/penalty.ts";
 import { jobId, poolId, type JobId } from "../model/ids.ts";
 import { memberId } from "../model/job/job-array.ts";
 import { requeueOf, type JobChange, type JobUpdate } from "../model/job/job-change.ts";
 import { inShort } from "../model/job/removal.ts";
 import { TestCluster, testSpec } from "../state/testing/cluster.fixture.ts";
+import { Visibility } from "../state/visibility.ts";
 
 const HOUR = 3_600_000;
 
@@ -182,7 +183,13 @@ it("a begin time keeps jobs and arrays queued until then, also after a release",
   expect([...step(on), ...step(on)]).toEqual(["beginDue ", "placeGang 1", "placeGang 3"]);
 });
 
-it("the turn of a job without GPUs is told in CPU slots", () => {
+it("the size of a job without GPUs is told in CPU slots", () => {
   const job = on.submit({ shape: { kind: "share", gpus: 0, slots: 3 }, maxRunSeconds: 60 });
-  expect(describeTurn(on.state, on.job(job), on.now)).toContain("it needs 3 CPU slots for 1 min");
+  const question = {
+    view: on.state,
+    job: on.job(job),
+    now: on.now,
+    visibility: new Visibility(on.state, null),
+  };
+  expect(describePenalty(question)).toContain("its size (3 CPU slots for 1 min");
 });

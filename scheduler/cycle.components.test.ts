@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { orderByArrival } from "./cycle.fixture.ts";
 import { jobId, poolId, type JobId } from "../model/ids.ts";
 import { findReservation } from "../model/job/job-reservation.ts";
 import type { JobSpec } from "../model/job/job.ts";
@@ -185,6 +186,7 @@ describe("preemption", () => {
 
   test("small jobs do not starve components that fit only tightly", () => {
     const mesh = new Mesh(2);
+    orderByArrival(mesh);
     const small = Array.from({ length: 4 }, (_, nth) =>
       mesh.launch({ ...gpus(4), maxRunSeconds: 3_600 * (1 + (nth % 2)) }, "carol"),
     );
@@ -320,6 +322,7 @@ describe("autoscaling", () => {
 
   test("a component in a busy pool reserves its nodes, and then the others get their machines", () => {
     const mesh = new Mesh(1);
+    orderByArrival(mesh);
     mesh.rent("cpus", 1, 0);
     const small = [mesh.launch(gpus(4), "carol"), mesh.launch(gpus(4), "carol")];
     const job = mesh.launch(testComponents({ reward: server(0, { pool: CPUS }), train: gpus(8) }));

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { plan } from "./cycle.fixture.ts";
+import { plan, preemptOnlyByPriority } from "./cycle.fixture.ts";
 import { nextDue } from "./cycle.ts";
 import { explainWait } from "./explain/wait.ts";
 import type { Command } from "../model/command.ts";
@@ -49,6 +49,7 @@ describe("a job with a deadline", () => {
 
   it("waits while it can still meet its deadline, and says so; then it is cancelled and others go on", () => {
     const c = cluster();
+    preemptOnlyByPriority(c);
     c.run(c.submit({ shape: { kind: "wholeNode", gpusAtLeast: 1 } }), "dev1");
     const deadline = c.now + 2 * HOUR_MS;
     const late = c.submit({ deadline, maxRunSeconds: 3_600 });
@@ -83,6 +84,7 @@ describe("a job with a deadline", () => {
 
   it("leaves the rest to the next command if very many jobs are late at the same time", () => {
     const c = cluster();
+    preemptOnlyByPriority(c);
     const first = c.submit({ deadline: c.now + HOUR_MS });
     for (let id = first + 1; id <= 1_500; id++)
       c.state.putJob({ ...c.job(first), id: jobId(id), requestId: `late-${id}` });

@@ -1,7 +1,9 @@
 import { describe, expect, it } from "vitest";
+import { orderByArrival, step } from "./cycle.fixture.ts";
 import { FairPool, MINUTE_MS, ON_NOTICE, ON_TIMER, ONLY_DIRECTORY } from "./cycle.fair-pool.fixture.ts";
 import { checkpointStatus } from "./explain/checkpoint-status.ts";
 import { describeFairPreemption } from "./explain/fair-preemption.ts";
+import { FORMAT } from "../model/format.ts";
 import { SBATCH_SIGNAL_START } from "../model/job/saves-on-notice.ts";
 import { chooseCheckpoint } from "../state/resume-choice.ts";
 import { backfillsFor, mayBackfill, whyNeverPreempted } from "../state/protection.ts";
@@ -14,7 +16,7 @@ const SEES_ALL = { showsWorkspace: () => true, showsUsageOf: () => true } as nev
 
 /** A short job has waited for two hours, for which the rule could preempt `victim`. */
 function contest(rule: "fairShare" | "longJob", spec: object) {
-  const pool = new FairPool(1, rule === "fairShare" ? 0 : null);
+  const pool = new FairPool(1, 0);
   pool.runOn("dev1", "ada", 4);
   const victim = pool.runOn("dev1", "ada", 4, spec);
   const ask = () => pool.ask(rule === "fairShare" ? "bob" : "ada", 1, { maxRunSeconds: 300 });
@@ -152,8 +154,38 @@ it("a mark on shared storage is shown as the job's save, whatever is written lat
   });
 });
 
+describe("a mark", () => {
+  /** A job of bob needs the node of ada's job, which marks once. Times are minutes before the scheduler decides. */
+  function decide(markedAgo: number, queuedAgo: number, format: number = FORMAT): readonly string[] {
+    const pool = new FairPool(1, 0);
+    pool.runOn("dev1", "ada", 4);
+    const victim = pool.runOn("dev1", "ada", 4, ON_TIMER);
+    for (let ago = 60; ago > 0; ago--) {
+      if (ago === queuedAgo) pool.ask("bob", 1);
+      if (ago === markedAgo) pool.save(victim);
+      pool.skip(MINUTE_MS);
+    }
+    pool.state.setMesh({ ...pool.state.mesh!, format });
+    return step(pool).filter((command) => !command.includes("nobody"));
+  }
+  const STOP = ["job 3 takes the place of 2 (fairShare) on dev1"];
+
+  it("counts for 30 minutes if it came during the wait", () => {
+    expect([decide(29, 40), decide(31, 40)]).toEqual([STOP, []]);
+  });
+
+  it("counts if it came at most 5 minutes before the wait", () => {
+    expect([decide(14, 10), decide(16, 10)]).toEqual([STOP, []]);
+  });
+
+  it("counts for only 5 minutes in a mesh of format 9", () => {
+    expect([decide(4, 40, 9), decide(6, 40, 9)]).toEqual([STOP, []]);
+  });
+});
+
 describe("a reservation", () => {
   function reserve(pool: FairPool) {
+    orderByArrival(pool);
     const blocker = pool.runOn("dev1", "cy", 4, { maxRunSeconds: 36_000 });
     const wide = pool.ask("bob", 8);
     pool.after(11);

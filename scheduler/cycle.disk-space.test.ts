@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { FairPool } from "./cycle.fair-pool.fixture.ts";
-import { gpus } from "./cycle.fixture.ts";
+import { gpus, orderByArrival } from "./cycle.fixture.ts";
 import { explainWait } from "./explain/wait.ts";
 import { nodeId, poolId, type JobId } from "../model/ids.ts";
 import { findFreedDisks } from "../state/apply/disk-shortages.ts";
@@ -107,6 +107,7 @@ describe("a job that a node has refused for space", () => {
 
   it("gets a reservation of a crowded node, on which no later job starts", () => {
     const { pool, tasks, job } = behindTasks("normal");
+    orderByArrival(pool);
     pool.after(0);
     pool.after(11);
     const later = pool.ask("bob", 1);

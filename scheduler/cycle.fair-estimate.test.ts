@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { FairPool, MINUTE_MS, ON_NOTICE, ON_TIMER } from "./cycle.fair-pool.fixture.ts";
-import { gpus } from "./cycle.fixture.ts";
+import { gpus, orderByArrival } from "./cycle.fixture.ts";
 import { asSubmitted } from "./explain/decision.ts";
 import { announceTurn } from "./explain/fair-preemption.ts";
 import { startTimesOf } from "./explain/start/start-times.ts";
@@ -97,6 +97,7 @@ it("the turn comes with the first possible victim, even if another user holds mo
 
 it("a job with a reservation does not wait for preemptible backfill", () => {
   const pool = new FairPool(2);
+  orderByArrival(pool);
   pool.runOn("dev1", "ada", 1, { maxRunSeconds: 3_600 });
   const wide = pool.ask("bob", 8, { nodeCount: 2 });
   pool.after(11);

@@ -1,4 +1,4 @@
-import { gpus, plan } from "./cycle.fixture.ts";
+import { gpus, plan, preemptOnlyByPriority } from "./cycle.fixture.ts";
 import type { Preempt } from "../model/command.ts";
 import { poolId, type JobId } from "../model/ids.ts";
 import type { CheckpointRecord } from "../model/job/checkpoint.ts";
@@ -15,11 +15,14 @@ export class FairPool extends TestCluster {
   /** Each preemption so far, such as `3 for 5 by fairShare`. */
   readonly stops: string[] = [];
 
-  /** @param minRunSeconds null leaves the switch off */
+  /** @param minRunSeconds null for `preemption: priority` */
   constructor(nodes: number, minRunSeconds: number | null = 1_800) {
     super();
     for (let number = 1; number <= nodes; number++) this.register(`dev${number}`);
-    if (minRunSeconds !== null) this.switchOn(minRunSeconds);
+    // Without a node there is no mesh yet.
+    if (nodes === 0) return;
+    if (minRunSeconds === null) preemptOnlyByPriority(this);
+    else this.switchOn(minRunSeconds);
   }
 
   switchOn(minRunSeconds: number, pool = "default"): void {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { plan } from "./cycle.fixture.ts";
+import { orderByArrival, plan } from "./cycle.fixture.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import { TestCluster } from "../state/testing/cluster.fixture.ts";
 import { lagsAt } from "../state/queue-order.ts";
@@ -52,8 +52,9 @@ describe("users who ask for more than there is", () => {
     expect(runAll(on)).toBe("ababababaaaa");
   });
 
-  it("get equal numbers of GPUs, not of jobs", () => {
+  it("get equal numbers of GPUs, not of jobs, where size does not count", () => {
     const on = cluster();
+    orderByArrival(on);
     submit(on, "alice", 4);
     submit(on, "bob", 8, { shape: { kind: "share", gpus: 2, slots: 1 } });
     expect(runAll(on)).toBe("abbabbabbabb");

@@ -108,8 +108,10 @@ it("says that only the victims together cost their user too much", () => {
 it("says why a short job is no exception", () => {
   const pool = new FairPool(4);
   pool.runOn("dev1 dev2 dev3", "ada", 8, ON_NOTICE);
-  pool.runOn("dev4", "bob", 8);
-  expect(why(pool, pool.ask("bob", 1, { maxRunSeconds: 300 }))).toContain("bob holds too many GPUs");
+  pool.runOn("dev4", "bob", 8, { maxRunSeconds: 3_600 });
+  expect(why(pool, pool.ask("bob", 1, { maxRunSeconds: 300 }))).toContain(
+    "the short jobs of bob hold too many GPUs",
+  );
 });
 
 it.each([1_800, null])("blames jobs of lower priority only once they rank ahead", (minRunSeconds) => {

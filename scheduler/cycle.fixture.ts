@@ -1,5 +1,5 @@
 import { cycle, type CycleOptions } from "./cycle.ts";
-import type { Command } from "../model/command.ts";
+import type { Command, SetPool } from "../model/command.ts";
 import { DEFAULT_POOL, type JobId } from "../model/ids.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import { TestCluster } from "../state/testing/cluster.fixture.ts";
@@ -32,10 +32,19 @@ export function clusterOf(...names: string[]): TestCluster {
   return cluster;
 }
 
-/** Lets no job of the default pool pass a larger one of its owner. */
+/** Lets no job of the default pool pass another because of its size. */
 export function orderByArrival(cluster: TestCluster): void {
-  const settings = { pool: DEFAULT_POOL, setupTask: null, healthChecks: [], order: "arrival" } as const;
-  cluster.must({ kind: "setPool", at: cluster.now, requestId: "arrival", ...settings });
+  const rules = cluster.state.mesh?.pools?.[DEFAULT_POOL]?.rules;
+  setDefaultPool(cluster, { order: "arrival", ...(rules && { rules }) });
+}
+
+export function preemptOnlyByPriority(cluster: TestCluster): void {
+  setDefaultPool(cluster, { preemption: "priority" });
+}
+
+function setDefaultPool(cluster: TestCluster, choice: Pick<SetPool, "order" | "preemption" | "rules">): void {
+  const settings = { pool: DEFAULT_POOL, setupTask: null, healthChecks: [], ...choice };
+  cluster.must({ kind: "setPool", at: cluster.now, requestId: `pool-${cluster.log.length}`, ...settings });
 }
 
 export function gpus(count: number, more: Partial<JobSpec> = {}): Partial<JobSpec> {

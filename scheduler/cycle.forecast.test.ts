@@ -234,8 +234,7 @@ describe("the changes that would start a job", () => {
       { numRuns: 900, seed: 2 },
     );
     expect(tried).toBeGreaterThan(4_000);
-    for (const kind of KINDS.filter((one) => one !== "maxRunSeconds"))
-      expect(seen.get(kind)).toBeGreaterThan(0);
+    expect(KINDS.filter((kind) => kind !== "maxRunSeconds" && !seen.has(kind))).toEqual([]);
   });
 });
 

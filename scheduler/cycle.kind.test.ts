@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { plan, secrets } from "./cycle.fixture.ts";
+import { orderByArrival, plan, secrets } from "./cycle.fixture.ts";
 import { cycle } from "./cycle.ts";
 import { changesThatStart } from "./explain/changes.ts";
 import { Forecast } from "./explain/decision.ts";
@@ -41,6 +41,7 @@ function step(cluster: TestCluster): readonly string[] {
 describe("a job that asks for a kind of nodes", () => {
   it("skips idle nodes of another kind, and does not hold back jobs that use those", () => {
     const cluster = mixed();
+    orderByArrival(cluster);
     cluster.submit({ ...a100, nodeCount: 2 });
     cluster.submit(a100);
     cluster.submit({ ...a100, gpu: { kind: "memory", leastGB: 40, mostGB: null } });

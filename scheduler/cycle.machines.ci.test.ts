@@ -144,6 +144,15 @@ describe("a pool", () => {
 
   it("makes nothing for a gang that is too large for it, and puts small jobs together", () => {
     const cloud = new Cloud();
+    cloud.must({
+      kind: "setPool",
+      at: cloud.now,
+      requestId: "choice",
+      pool: gpus,
+      setupTask: null,
+      healthChecks: [],
+      order: "arrival",
+    });
     const large = cloud.gang(4);
     for (let nth = 0; nth < 8; nth += 1) cloud.gang(1, 2);
     cloud.settle();
@@ -172,6 +181,15 @@ describe("a pool", () => {
 
   it("waits after a failure, twice as long after each, and says so", () => {
     const cloud = new Cloud();
+    cloud.must({
+      kind: "setPool",
+      at: cloud.now,
+      requestId: "choice",
+      pool: gpus,
+      setupTask: null,
+      healthChecks: [],
+      preemption: "priority",
+    });
     const job = cloud.gang(1);
     const pauses: number[] = [];
     for (let times = 0; times < 3; times += 1) {

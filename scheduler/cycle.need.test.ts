@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { plan } from "./cycle.fixture.ts";
-import { describeTurn } from "./explain/penalty.ts";
 import { DEFAULT_POOL } from "../model/ids.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import type { QueueOrder } from "../model/queueing/need.ts";
+import { lagsAt } from "../state/queue-order.ts";
 import { TestCluster } from "../state/testing/cluster.fixture.ts";
 
 const HOUR_MS = 3_600_000;
@@ -63,16 +63,14 @@ describe("a pool that serves its queue by need", () => {
     const on = cluster("arrival");
     submit(on, "alice", limited("day", 24), limited("ten", 10), limited("two", 2));
     expect(runAll(on)).toBe("day ten two");
-    expect(describeTurn(on.state, on.job(1), on.now)).toBeNull();
   });
 
-  it("does not let one user's small jobs go before the large ones of others", () => {
+  it("lets small jobs pass the large ones of other users too", () => {
     const on = cluster();
     submit(on, "alice", limited("alice-day", 24));
     submit(on, "bob", limited("bob-two", 2), limited("bob-one", 1));
     submit(on, "alice", limited("alice-two", 2));
-    // Fair share lets them take turns.
-    expect(runAll(on)).toBe("bob-one alice-two bob-two alice-day");
+    expect(runAll(on)).toBe("bob-one bob-two alice-two alice-day");
   });
 
   it("serves higher priorities first, however much they need", () => {
@@ -81,29 +79,19 @@ describe("a pool that serves its queue by need", () => {
     expect(runAll(on)).toBe("urgent two");
   });
 
-  it("lets smaller jobs go first for a limited time", () => {
+  it.each([
+    [-1, "two ten"],
+    [1, "ten two"],
+  ])("lets a smaller job pass only until the penalties' difference has gone by: %i h", (hours, order) => {
     const on = cluster();
     submit(on, "alice", limited("ten", 10));
-    // 4 times 10 h x 4 GPUs.
-    on.skip(4 * 40 * HOUR_MS);
-    expect(describeTurn(on.state, on.job(1), on.now)).toContain(
-      "submits from now on cannot overtake this job",
-    );
-    submit(on, "alice", limited("two", 2));
-    expect(runAll(on)).toBe("ten two");
-  });
-
-  it("expects a job without a time limit to run for as long as jobs of its name, user and size did", () => {
-    const on = cluster();
-    const free = (name: string): Partial<JobSpec> => ({ name, shape: { kind: "share", gpus: 4, slots: 1 } });
-    submit(on, "alice", free("train-1"), free("train-2"));
-    expect(describeTurn(on.state, on.job(2), on.now)).toContain("no similar job has succeeded yet");
-    expect(runAll(on)).toBe("train-1 train-2");
-    submit(on, "alice", limited("two", 2), free("new"), free("train-3"));
-    expect(describeTurn(on.state, on.job(5), on.now)).toContain(
-      "4 GPUs for 60 min, based on similar past jobs",
-    );
-    expect(runAll(on)).toBe("new train-3 two");
+    const lagOf = (id: number): number => lagsAt(on.state, on.now)(on.job(id));
+    const probe = on.submit(limited("two", 2));
+    const differenceMs = lagOf(1) - lagOf(probe);
+    on.cancel(probe);
+    on.skip(differenceMs + hours * HOUR_MS);
+    submit(on, "bob", limited("two", 2));
+    expect(runAll(on)).toBe(order);
   });
 
   it("lets nobody go before a job with a deadline", () => {

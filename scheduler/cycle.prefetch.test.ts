@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { FairPool, MINUTE_MS, ON_NOTICE } from "./cycle.fair-pool.fixture.ts";
-import { after, clusterOf, gpus, runFor, step } from "./cycle.fixture.ts";
+import { after, clusterOf, gpus, orderByArrival, runFor, step } from "./cycle.fixture.ts";
 import { poolId } from "../model/ids.ts";
 import { withAlternatives } from "../model/job/alternatives.ts";
 import { isDeferred } from "../model/job/job-change.ts";
@@ -125,6 +125,7 @@ describe("a queued job", () => {
 
   test("does not count on a time limit on a node that is reserved for another job", () => {
     const cluster = busyPair({ maxRunSeconds: 3_600 });
+    orderByArrival(cluster);
     cluster.submit(gpus(8, { nodeCount: 2 }));
     cluster.skip(58 * MINUTE_MS);
     step(cluster);
@@ -162,6 +163,7 @@ describe("a queued job", () => {
 
   test("gets the only node that could take it, and the job behind it gets nothing", () => {
     const cluster = clusterOf("a");
+    orderByArrival(cluster);
     cluster.register("small", { gpus: 2 });
     cluster.place(cluster.submit(gpus(8)), "a");
     cluster.submit(gpus(8));

@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from "vitest";
+import { preemptOnlyByPriority } from "./cycle.fixture.ts";
 import { cycle, nextDue } from "./cycle.ts";
 import { explainWait } from "./explain/wait.ts";
 import { feasibility } from "./explain/feasibility.ts";
@@ -76,6 +77,7 @@ describe("spot", () => {
   });
 
   it("prefer waits half an hour for a spot machine, and then takes a dedicated one", () => {
+    preemptOnlyByPriority(mesh);
     const first = mesh.submit(specOf({ spot: "prefer" }));
     expect(mesh.begin(first)).toBe("spot");
     const second = mesh.submit(specOf({ spot: "prefer" }));

@@ -1,13 +1,14 @@
 import * as fc from "fast-check";
 import { listTightNodes } from "../model/job/disk-shortage.ts";
 import { describe, expect, it } from "vitest";
-import { after, plan, secrets } from "./cycle.fixture.ts";
+import { after, plan, preemptOnlyByPriority, secrets } from "./cycle.fixture.ts";
 import { cycle, nextDue } from "./cycle.ts";
 import { explainWait } from "./explain/wait.ts";
 import { alternativesOf, specBy } from "../model/job/alternatives.ts";
 import type { Command, PlaceGang } from "../model/command.ts";
 import { gpuPartOf, thousandthsEach, WHOLE_GPU } from "../model/job/gpu-part.ts";
 import { jobId } from "../model/ids.ts";
+import { findReservation } from "../model/job/job-reservation.ts";
 import { activeAttempt, PRIORITIES, priorityPoints, type JobRecord, type JobSpec } from "../model/job/job.ts";
 import type { NodeRecord } from "../model/node/node.ts";
 import type { Quota } from "../model/queueing/quota.ts";
@@ -95,6 +96,7 @@ describe("cycle", () => {
   it("skips a job that rests, and knows when the next one is due", () => {
     const cluster = new TestCluster();
     cluster.register("dev1");
+    preemptOnlyByPriority(cluster);
     const rests = ([2, 3] as const).map((times) => {
       const job = cluster.submit();
       for (let nth = 0; nth < times; nth++) {
@@ -170,6 +172,9 @@ describe("cycle", () => {
     await fc.assert(
       fc.property(histories(120), (history) => {
         const cluster = after(history);
+        // In a fair pool, the GPUs that victims free are held even against the jobs that stand earlier.
+        if ([...cluster.state.queuedJobs()].some((job) => findReservation(job)?.kind === "immediate"))
+          preemptOnlyByPriority(cluster);
         // Give the scheduler a queue to choose from, on whatever the history left.
         const specs = [...cluster.state.jobs.values()].map(({ id }) => specBy(cluster.job(id).spec));
         const single = specs.filter(

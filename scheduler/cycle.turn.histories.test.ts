@@ -4,7 +4,7 @@ import { plan } from "./cycle.fixture.ts";
 import type { ApplyResult, Command } from "../model/command.ts";
 import { DEFAULT_POOL } from "../model/ids.ts";
 import { activeAttempt, PRIORITIES, type JobSpec } from "../model/job/job.ts";
-import { needOf, ageingLimitMs, QUEUE_ORDERS, type QueueOrder } from "../model/queueing/need.ts";
+import { QUEUE_ORDERS, type QueueOrder } from "../model/queueing/need.ts";
 import { STEP_MS } from "../model/queueing/queue-position.ts";
 import { apply } from "../state/apply.ts";
 import { TestCluster } from "../state/testing/cluster.fixture.ts";
@@ -94,11 +94,8 @@ it("no job waits for ever, whoever comes after it", async () => {
           const limit = hours === undefined ? {} : { maxRunSeconds: hours * 3_600 };
           const spec: Partial<JobSpec> = { name: "large", priority, nodeCount, shape, ...limit };
           const id = on.submit(spec, undefined, by);
-          // Jobs like it run for a day at most.
-          const need = needOf(on.job(id), dayMs);
-          const latest = on.now + (need === null ? 0 : ageingLimitMs(need));
-          // Two steps of priority, and less than one for fair share. The rest is for the jobs that came before.
-          return [id, latest + 3 * STEP_MS + (given.reservedDays + 10) * dayMs];
+          // Two steps of priority, and less than one for its penalty. The rest is for the jobs that came before.
+          return [id, on.now + 3 * STEP_MS + (given.reservedDays + 10) * dayMs];
         }),
       );
       for (let round = 0; waiting.size > 0; round++) {

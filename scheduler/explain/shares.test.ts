@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { HELD_PENALTY_MS } from "../../model/queueing/penalty.ts";
 import { TestCluster } from "../../state/testing/cluster.fixture.ts";
 import { sharesOf } from "./shares.ts";
 
@@ -14,10 +15,8 @@ it("names who uses a pool, workspaces first, and leaves out those whose use ende
     "user bob 4",
     "user alice 2",
   ]);
-  // What a holder has now counts for one more hour. 4 of 8 GPUs for an hour are half an hour of the pool.
-  const [, bob] = shares;
-  expect(bob?.gpuSeconds).toBeGreaterThanOrEqual(4 * 3_600);
-  expect(bob?.lagMs).toBeGreaterThan(6_000_000);
+  expect(shares.map(({ heldMs }) => heldMs / HELD_PENALTY_MS)).toEqual([0, 4 / 8, 2 / 8]);
+  for (const { lagMs, heldMs } of shares) expect(lagMs).toBeGreaterThan(heldMs);
   for (const { id } of cluster.state.activeJobs()) {
     cluster.cancel(id);
     cluster.stop(id);

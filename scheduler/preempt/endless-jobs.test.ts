@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
 import { FairPool, MINUTE_MS, ON_NOTICE } from "../cycle.fair-pool.fixture.ts";
-import { plan } from "../cycle.fixture.ts";
+import { orderByArrival, plan, preemptOnlyByPriority } from "../cycle.fixture.ts";
 import type { JobId } from "../../model/ids.ts";
 import { findReservation } from "../../model/job/job-reservation.ts";
 import type { JobSpec } from "../../model/job/job.ts";
@@ -35,6 +35,7 @@ describe("in a fair pool", () => {
       fc.array(later, { minLength: 5, maxLength: 10 }),
       (nodes, jobs) => {
         const pool = new FairPool(nodes, 0);
+        orderByArrival(pool);
         const obstacle = pool.runOn("dev1", "ada", 1);
         const wide = pool.ask("dan", 8, { nodeCount: nodes });
         pool.after(11);
@@ -112,6 +113,7 @@ describe("when many urgent jobs preempt in one plan", () => {
     const pool = new FairPool(0, null);
     const withoutDocker = { volumes: [{ kind: "container", missing: "no Docker" }] } as const;
     for (const name of NODES) pool.register(name, { ...(name.startsWith("bare") && withoutDocker) });
+    preemptOnlyByPriority(pool);
     for (const { gpus, nodeCount, minutes } of low) {
       pool.ask("ada", gpus, { nodeCount, priority: "low" });
       pool.after(minutes);

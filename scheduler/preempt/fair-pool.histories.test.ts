@@ -190,6 +190,13 @@ describe("a pool with preemption: fair", () => {
       }),
       { numRuns: 60 },
     );
-    expect([...rules].toSorted()).toEqual(["backfill", "consolidation", "fairShare", "longJob", "priority"]);
+    expect([...rules].toSorted()).toEqual([
+      "backfill",
+      "consolidation",
+      "fairShare",
+      "longJob",
+      "priority",
+      "shortJob",
+    ]);
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { DEFAULT_POOL } from "../../model/ids.ts";
 import { FairPool, ON_NOTICE } from "../cycle.fair-pool.fixture.ts";
-import { gpus } from "../cycle.fixture.ts";
+import { gpus, orderByArrival, preemptOnlyByPriority } from "../cycle.fixture.ts";
 import { withAlternatives } from "../../model/job/alternatives.ts";
 import type { JobSpec } from "../../model/job/job.ts";
 import { testSpec } from "../../state/testing/cluster.fixture.ts";
@@ -118,13 +118,13 @@ it.each([1, 4])("counts the memory of running jobs under a reservation of whole 
 
 it("preempts backfill for the reserved job after the switch is removed", () => {
   const pool = new FairPool(2);
+  orderByArrival(pool);
   const blocker = pool.runOn("dev1", "ada", 1);
   const wide = pool.ask("cy", 8, { nodeCount: 2 });
   pool.after(20);
   pool.ask("bob", 4, ON_NOTICE);
   pool.after(1);
-  const settings = { pool: DEFAULT_POOL, setupTask: null, healthChecks: [] };
-  pool.must({ kind: "setPool", at: pool.now, requestId: "off", ...settings });
+  preemptOnlyByPriority(pool);
   pool.finish(blocker);
   pool.after(0);
   expect([pool.stops, pool.where(wide)]).toEqual([["3 for 2 by backfill"], "dev1 dev2"]);

@@ -1,16 +1,18 @@
 import { describe, expect, it } from "vitest";
+import { plan } from "../cycle.fixture.ts";
 import { FairPool, MINUTE_MS, ON_NOTICE } from "../cycle.fair-pool.fixture.ts";
 import { describeFairPreemption } from "../explain/fair-preemption.ts";
 import type { JobId } from "../../model/ids.ts";
+import type { JobSpec } from "../../model/job/job.ts";
 import { Visibility } from "../../state/visibility.ts";
 
 const NODES = "dev1 dev2 dev3 dev4";
 const FIVE_MINUTES = { maxRunSeconds: 300 };
 
-/** ada's gang has run on four nodes for 31 minutes. bob's job "trial" has succeeded before, in 5 minutes. */
+/** ada's gang has run on four nodes for 31 minutes. A job of bob has succeeded before, in 5 minutes. */
 function withGang({ hasSecondJob = false } = {}) {
   const pool = new FairPool(hasSecondJob ? 5 : 4);
-  const trial = pool.runOn("dev1", "bob", 1, { name: "trial" });
+  const trial = pool.runOn("dev1", "bob", 1);
   pool.skip(5 * MINUTE_MS);
   pool.finish(trial);
   const gang = pool.runOn(NODES, "ada", 8, ON_NOTICE);
@@ -19,18 +21,25 @@ function withGang({ hasSecondJob = false } = {}) {
   return { pool, gang };
 }
 
-function extend(pool: FairPool, job: JobId, maxRunSeconds: number | null, byOperator = false) {
+function extend(pool: FairPool, job: JobId, maxRunSeconds: number | null) {
   const change = { kind: "update", update: { maxRunSeconds } } as const;
   const requestId = `extend-${pool.log.length}`;
-  return pool.apply({ kind: "changeJob", at: pool.now, requestId, job, change, by: "bob", byOperator });
+  return pool.apply({
+    kind: "changeJob",
+    at: pool.now,
+    requestId,
+    job,
+    change,
+    by: "bob",
+    byOperator: false,
+  });
 }
 
 describe("a job that would leave many GPUs idle", () => {
   it.each([
     ["no limit", {}],
     ["a limit of two days", { maxRunSeconds: 172_800 }],
-    ["a short estimate that nothing can enforce", { name: "trial" }],
-    ["no estimate", ON_NOTICE],
+    ["only a short estimate", ON_NOTICE],
   ])("preempts nothing with %s, and is told of the way", (_, spec) => {
     const { pool } = withGang({ hasSecondJob: true });
     const job = pool.ask("bob", 1, spec);
@@ -61,7 +70,7 @@ describe("a short job", () => {
     pool.stop(gang);
     const quick = pool.ask("cy", 8, { maxRunSeconds: 60 });
     pool.after(0);
-    expect(pool.stops).toEqual([`${gang} for ${test} by fairShare`]);
+    expect(pool.stops).toEqual([`${gang} for ${test} by shortJob`]);
     expect(endless.map((job) => pool.where(job))).toEqual(["queued", "queued", "queued"]);
     pool.finish(quick);
     pool.finish(test);
@@ -84,6 +93,15 @@ describe("a short job", () => {
     const visibility = new Visibility(pool.state, "default");
     const why = describeFairPreemption({ view: pool.state, job: pool.job(test), now: pool.now, visibility });
     expect(why).toContain("could not return to node dev4");
+  });
+
+  it("preempts no gang of another user in a mesh of format 9", () => {
+    const { pool } = withGang();
+    pool.ask("bob", 1, FIVE_MINUTES);
+    pool.skip(2 * MINUTE_MS);
+    expect(plan(pool)).toMatchObject([{ victims: [{ rule: "shortJob" }] }]);
+    pool.state.setMesh({ ...pool.state.mesh!, format: 9 });
+    expect(plan(pool)).toEqual([]);
   });
 
   it("shares one stop with the other tests", () => {
@@ -141,18 +159,6 @@ describe("a short job", () => {
     expect(pool.where(urgent)).toBe(NODES);
   });
 
-  it("is preempted after an hour if its estimate was wrong, and does not try again", () => {
-    const { pool, gang } = withGang();
-    const trial = pool.ask("bob", 1, { ...ON_NOTICE, name: "trial" });
-    pool.after(2);
-    pool.after(58);
-    expect(pool.where(gang)).toBe("queued");
-    pool.after(2);
-    expect(pool.where(gang)).toBe(NODES);
-    pool.after(600);
-    expect(pool.stops).toEqual([`${gang} for ${trial} by fairShare`, `${trial} for ${gang} by backfill`]);
-  });
-
   it("gives the GPUs back when its time limit requeues it", () => {
     const { pool, gang } = withGang();
     const job = pool.ask("bob", 1, { ...ON_NOTICE, ...FIVE_MINUTES, onTimeLimit: "requeue" });
@@ -174,15 +180,6 @@ describe("a short job", () => {
       });
   });
 
-  it("is preempted at its first limit, if it resumes and an operator has removed that", () => {
-    const { pool, gang } = withGang();
-    const test = pool.ask("bob", 1, { ...ON_NOTICE, ...FIVE_MINUTES });
-    pool.after(2);
-    expect(extend(pool, test, null, true).kind).toBe("applied");
-    pool.after(5);
-    expect(pool.where(gang)).toBe(NODES);
-  });
-
   it("waits until the gang has run three times as long as it was away", () => {
     const { pool } = withGang();
     const first = pool.ask("bob", 1, { maxRunSeconds: 3_600 });
@@ -197,12 +194,21 @@ describe("a short job", () => {
     expect(pool.stops).toHaveLength(2);
   });
 
-  it("stops no colleague's gang for a user who holds a node", () => {
-    const { pool } = withGang();
-    pool.register("dev5");
-    pool.runOn("dev5", "bob", 8);
-    pool.ask("bob", 1, FIVE_MINUTES);
+  it.each([
+    ["8 GPUs in a long job", 8, {}, "dev1"],
+    ["more GPUs than the gang's user in long jobs", 8, { nodeCount: 5 }, "dev1"],
+    ["7 GPUs in a short job", 7, { maxRunSeconds: 3_600 }, "dev1"],
+    ["8 GPUs in a short job", 8, { maxRunSeconds: 3_600 }, "queued"],
+  ] as const)("of a user who holds %s", (_, gpus, spec: Partial<JobSpec>, place) => {
+    const { pool, gang } = withGang();
+    const nodes = Array.from({ length: spec.nodeCount ?? 1 }, (__, nth) => `more${nth}`);
+    for (const node of nodes) pool.register(node, { gpus });
+    pool.runOn(nodes.join(" "), "bob", gpus, spec);
+    const test = pool.ask("bob", 1, FIVE_MINUTES);
     pool.after(2);
-    expect(pool.stops).toEqual([]);
+    expect([pool.where(test), pool.stops]).toEqual([
+      place,
+      place === "queued" ? [] : [`${gang} for ${test} by shortJob`],
+    ]);
   });
 });

@@ -1,8 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { clusterOf, gpus, runFor, step } from "../cycle.fixture.ts";
+import { clusterOf, gpus, orderByArrival, runFor, step } from "../cycle.fixture.ts";
+import { FairPool } from "../cycle.fair-pool.fixture.ts";
 import { nextDue } from "../cycle.ts";
 import { explainWait } from "../explain/wait.ts";
 import { DEFAULT_POOL, jobId } from "../../model/ids.ts";
+import { findReservation } from "../../model/job/job-reservation.ts";
+import { lagsAt } from "../../state/queue-order.ts";
 import { STARVATION_LIMIT_MS } from "./job-reservations.ts";
 import type { TestCluster } from "../../state/testing/cluster.fixture.ts";
 
@@ -22,6 +25,7 @@ function end(cluster: TestCluster, job = jobId(0)): void {
 describe("a place that a job waits for", () => {
   it("is lent to others if its holders run for longer than expected, and the log hardly grows", () => {
     const cluster = clusterOf("dev1");
+    orderByArrival(cluster);
     runFor(cluster, 0, gpus(6), "dev1");
     cluster.submit(gpus(8));
     cluster.skip(STARVATION_LIMIT_MS);
@@ -84,9 +88,44 @@ describe("a place that a job waits for", () => {
   });
 });
 
+describe("in a pool that goes by need", () => {
+  it("only the first job keeps a reservation", () => {
+    const cluster = clusterOf("dev1", "dev2");
+    for (const node of ["dev1", "dev2"]) runFor(cluster, 0, gpus(6), node);
+    const large = cluster.submit(gpus(8));
+    cluster.skip(STARVATION_LIMIT_MS);
+    step(cluster);
+    const reserving = () => [...cluster.state.queuedJobs()].filter(findReservation).map(({ id }) => id);
+    expect(reserving()).toEqual([large]);
+    const smaller = cluster.submit(gpus(4), undefined, "bob");
+    cluster.skip(STARVATION_LIMIT_MS);
+    step(cluster);
+    expect(reserving()).toEqual([smaller]);
+  });
+
+  it("a wide job starts under a stream of small ones, once it has waited for its penalty", () => {
+    const pool = new FairPool(1);
+    const running = [pool.runOn("dev1", "ada", 4)];
+    const wide = pool.ask("bob", 8, { maxRunSeconds: 86_400 });
+    const latest = pool.now + lagsAt(pool.state, pool.now)(pool.job(wide));
+    // Two small jobs overlap, so the node is never empty by itself.
+    while (pool.where(wide) === "queued" && pool.now < latest) {
+      running.push(pool.ask(running.length % 2 === 0 ? "ada" : "cy", 4));
+      pool.after(11);
+      pool.after(240);
+      const oldest = running.find((job) => pool.where(job) === "dev1");
+      if (oldest !== undefined) pool.finish(oldest);
+      pool.after(0);
+    }
+    expect(pool.where(wide)).toBe("dev1");
+    expect(running.length).toBeGreaterThan(5);
+  });
+});
+
 describe("what is kept for a job", () => {
   it("counts against the quota, so that no job is ended for a place that the quota forbids", () => {
     const cluster = clusterOf("dev1", "dev2");
+    orderByArrival(cluster);
     limit(cluster, 8);
     const victim = runFor(cluster, 0, gpus(8, { priority: "low" }), "dev1");
     runFor(cluster, 0, gpus(4), "dev2");
@@ -100,6 +139,7 @@ describe("what is kept for a job", () => {
 
   it("includes the rest of the quota, after the job has waited long for it", () => {
     const cluster = clusterOf("dev1");
+    orderByArrival(cluster);
     limit(cluster, 4);
     const small = gpus(2, { workspace: "vision" });
     const [first, second] = [1, 2].map(() => runFor(cluster, 0, small, "dev1"));

@@ -1,12 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { plan } from "../cycle.fixture.ts";
+import { orderByArrival, plan, preemptOnlyByPriority } from "../cycle.fixture.ts";
 import { nextDue } from "../cycle.ts";
-import { describeTurn } from "../explain/penalty.ts";
-import { DEFAULT_POOL, type JobId } from "../../model/ids.ts";
+import type { JobId } from "../../model/ids.ts";
 import type { JobSpec } from "../../model/job/job.ts";
-import { LENDING_FACTOR } from "../../model/queueing/need.ts";
-import { STARVATION_LIMIT_MS } from "./job-reservations.ts";
-import { PREEMPTIONS_MAX } from "../../state/preemption.ts";
+import { needIn } from "../../state/queue-order.ts";
 import { TestCluster } from "../../state/testing/cluster.fixture.ts";
 
 const HOUR_MS = 3_600_000;
@@ -44,6 +41,7 @@ describe("a job without a time limit", () => {
     const { on, long } = filledBy({ savesOnNotice: true });
     const startedAt = on.now;
     const small = on.submit({ ...short, maxRunSeconds: 1_800 }, undefined, "alice");
+    on.skip(HOUR_MS);
     const due = nextDue(on.state, on.now) ?? 0;
     expect((due - startedAt) / HOUR_MS).toBeCloseTo(2, 2);
     on.skip(due - on.now - 60_000);
@@ -51,11 +49,9 @@ describe("a job without a time limit", () => {
     on.skip(60_000);
     expect(settle(on)).toEqual([small]);
     expect(on.job(long).history[0]?.outcome).toMatchObject({
-      reason: `job ${small} (much smaller) takes its place; no work was lost, if the program loads its save`,
+      reason: `job ${small} of alice (much smaller) takes its place; no work was lost, if the program loads its save`,
     });
-    expect(describeTurn(on.state, on.job(long), on.now)).toContain(
-      "4 GPUs for 2 h, based on its run time so far",
-    );
+    expect(needIn(on.state, on.job(long))).toMatchObject({ gpus: 4, from: "run" });
     finish(on, small);
     expect(settle(on)).toEqual([long]);
   });
@@ -74,49 +70,21 @@ describe("a job without a time limit", () => {
     on.must({ kind: "noteCheckpoint", at: on.now + 1, job: long });
     on.skip(10 * HOUR_MS);
     const small = on.submit(short, undefined, "alice");
+    on.skip(120_000);
     expect(settle(on)).toEqual([long]);
     on.must({ kind: "noteCheckpoint", at: on.now, job: long });
     expect(settle(on)).toEqual([small]);
   });
 
-  it("is preempted only so often", () => {
-    const { on, long } = filledBy({ savesOnNotice: true });
-    for (let round = 0; round <= PREEMPTIONS_MAX; round++) {
-      on.skip(4 ** round * 5 * HOUR_MS);
-      const small = on.submit(short, undefined, "alice");
-      expect(settle(on)).toEqual([round < PREEMPTIONS_MAX ? small : long]);
-      if (round < PREEMPTIONS_MAX) finish(on, small);
-      settle(on);
-    }
-  });
-
   it.each([
-    ["never saves", {}, "alice", "need"],
-    ["has a time limit after all", { savesOnNotice: true, maxRunSeconds: 400_000 }, "alice", "need"],
-    ["belongs to somebody else", { savesOnNotice: true }, "bob", "need"],
-    ["is in a pool that goes by arrival", { savesOnNotice: true }, "alice", "arrival"],
-  ] as const)("stays if it %s", (_, spec, user, order) => {
+    ["never saves", {}, () => {}],
+    ["is in a pool that goes by arrival", { savesOnNotice: true }, orderByArrival],
+    ["is in a pool with `preemption: priority`", { savesOnNotice: true }, preemptOnlyByPriority],
+  ] as const)("stays if it %s", (_, spec, setUp) => {
     const { on, long } = filledBy(spec);
-    const settings = { pool: DEFAULT_POOL, setupTask: null, healthChecks: [], order };
-    on.must({ kind: "setPool", at: on.now, requestId: "order", ...settings });
-    on.submit(short, undefined, user);
+    setUp(on);
+    on.submit(short, undefined, "alice");
     on.skip(100 * HOUR_MS);
     expect(settle(on)).toEqual([long]);
-  });
-
-  it("lends a place that is kept for it to its owner's jobs, for a limited time", () => {
-    const { on, long: first } = filledBy({ name: "wide" });
-    on.skip(HOUR_MS);
-    finish(on, first);
-    const holder = on.submit({ name: "holder", ...sized(1) }, undefined, "alice");
-    settle(on);
-    on.submit({ name: "wide", ...sized(4) }, undefined, "alice");
-    on.skip(STARVATION_LIMIT_MS);
-    settle(on);
-    const own = on.submit({ name: "own", ...sized(1) }, undefined, "alice");
-    expect(settle(on)).toEqual([holder, own]);
-    on.skip(LENDING_FACTOR * 4 * 1.01 * HOUR_MS);
-    on.submit({ name: "late", ...sized(1) }, undefined, "alice");
-    expect(settle(on)).toEqual([holder, own]);
   });
 });

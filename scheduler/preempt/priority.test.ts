@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { clusterOf, gpus, orderByArrival, runFor, step } from "../cycle.fixture.ts";
+import { clusterOf, gpus, orderByArrival, preemptOnlyByPriority, runFor, step } from "../cycle.fixture.ts";
 import { jobId, type JobId } from "../../model/ids.ts";
 import { STARVATION_LIMIT_MS } from "./job-reservations.ts";
 import { PREEMPTIONS_MAX } from "../../state/preemption.ts";
@@ -15,7 +15,7 @@ describe("a job that does not fit", () => {
     expect(step(cluster)).toEqual(["job 3 takes the place of 2 on dev2"]);
     expect(cluster.job(young).state).toMatchObject({
       kind: "terminating",
-      outcome: { reason: "job 3 (normal) takes its place" },
+      outcome: { reason: "job 3 of alice (normal) takes its place" },
     });
     expect(step(cluster)).toEqual([]);
     cluster.stop(young);
@@ -125,6 +125,7 @@ describe("a job that does not fit", () => {
 
   it("looks for another place when a more urgent job takes its place, or a node there is drained", () => {
     const cluster = clusterOf("dev1", "dev2", "dev3");
+    preemptOnlyByPriority(cluster);
     const [first, second] = ["dev1", "dev2"].map((node) =>
       runFor(cluster, MINUTE, gpus(8, { priority: "low" }), node),
     );
@@ -140,6 +141,7 @@ describe("a job that does not fit", () => {
 
   it("gets the places that become free first after it has waited long, even if others need less", () => {
     const cluster = clusterOf("dev1", "dev2");
+    orderByArrival(cluster);
     const long = runFor(cluster, 0, gpus(6, { maxRunSeconds: 86_400 }), "dev1");
     const short = runFor(cluster, 0, gpus(6, { maxRunSeconds: 7_200 }), "dev2");
     cluster.submit(gpus(8));
@@ -209,6 +211,7 @@ describe("a job that does not fit", () => {
 
   it("goes to its own reservation, and leaves another job's reservation to that job", () => {
     const cluster = clusterOf("dev1", "dev2");
+    orderByArrival(cluster);
     const low = [1, 2].map((i) => runFor(cluster, 0, gpus(8, { priority: "low" }), `dev${i}`));
     cluster.submit(gpus(8, { priority: "high" }));
     cluster.submit(gpus(2, { priority: "high" }));

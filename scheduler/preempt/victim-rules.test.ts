@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { orderByArrival } from "../cycle.fixture.ts";
 import { nextDue } from "../cycle.ts";
 import { FairPool, MINUTE_MS, ON_NOTICE, ON_TIMER } from "../cycle.fair-pool.fixture.ts";
 import { DEFAULT_POOL, type JobId } from "../../model/ids.ts";
@@ -81,6 +82,7 @@ describe("fair-share preemption", () => {
 
   it("lets a short test preempt on reserved nodes, which stay reserved meanwhile", () => {
     const pool = new FairPool(2);
+    orderByArrival(pool);
     for (const node of ["dev1", "dev2"]) pool.runOn(node, "ada", 7, ON_NOTICE);
     pool.ask("bob", 8, { nodeCount: 2 });
     pool.after(31);
@@ -217,6 +219,7 @@ describe("preemptible backfill", () => {
   /** Job 2 of bob has both nodes reserved, and waits for job 1. */
   function reserved(): FairPool {
     const pool = new FairPool(2);
+    orderByArrival(pool);
     pool.runOn("dev1", "ada", 1);
     pool.ask("bob", 8, { nodeCount: 2 });
     pool.after(11);

@@ -39,6 +39,13 @@ function queued(id: number, more: Pick<JobRecord, "spec"> & Partial<JobRecord>):
   return { id: jobId(id), ...asked, state, ...UNTRIED, ...more };
 }
 
+const usedIn = (count: number) => ({
+  runSeconds: count * 3_600,
+  gpuSeconds: 0,
+  slotSeconds: 0,
+  evictions: 0,
+});
+
 function cluster(): TestCluster {
   const made = new TestCluster();
   made.register("dev1", { gpus: 4 });
@@ -62,9 +69,7 @@ describe("the index of the queue's order", () => {
       submittedBy: mostly("alice", "bob"),
       queuedFrom: instants,
       hasDeadline: mostly(false, true),
-      gaveWay: fc.option(fc.record({ at: instants, ranMs: hours.map((count) => count * HOUR_MS) }), {
-        freq: 2,
-      }),
+      hasRun: fc.option(hours, { freq: 2 }),
       endsAfter: fc.option(hours, { freq: 2 }),
     });
     const answers = fc.array(fc.constantFrom("place", "refuse", "pass"), { minLength: 1 });
@@ -85,15 +90,17 @@ describe("the index of the queue's order", () => {
           }
           return served;
         };
-        const records = given.map(({ hasDeadline, gaveWay, endsAfter, ...rest }, nth) => {
+        const records = given.map(({ hasDeadline, hasRun, endsAfter, ...rest }, nth) => {
           const spec = { ...rest.spec, ...(hasDeadline && { deadline: 2 * NOW }) };
-          return { job: queued(100 + nth, { ...rest, spec, ...(gaveWay && { gaveWay }) }), endsAfter };
+          return {
+            job: queued(100 + nth, { ...rest, spec, ...(hasRun !== null && { used: usedIn(hasRun) }) }),
+            endsAfter,
+          };
         });
         for (const { job } of records) state.putJob(job);
         for (const { job, endsAfter } of records) {
           if (endsAfter === null) continue;
-          const used = { runSeconds: endsAfter * 3_600, gpuSeconds: 0, slotSeconds: 0, evictions: 0 };
-          state.putJob({ ...job, state: { kind: "succeeded", endedAt: NOW }, used });
+          state.putJob({ ...job, state: { kind: "succeeded", endedAt: NOW }, used: usedIn(endsAfter) });
           expectSameWithoutIndex(state, order);
         }
       }),

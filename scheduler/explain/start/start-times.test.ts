@@ -50,16 +50,16 @@ it("adds up what runs and what goes first, by how much of their limits jobs have
   expect(pool.hoursUntil(large)).toBeCloseTo(7, 1);
 });
 
-it("expects more small jobs from somebody who keeps submitting them, and only they wait for those", () => {
+it("expects more small jobs from somebody who keeps submitting them, and only larger jobs wait for those", () => {
   const pool = new Pool();
   for (let hour = 0; hour < 40; hour++) {
     pool.cluster.cancel(pool.submit(1));
     pool.cluster.skip(HOUR_S * 1_000);
   }
   pool.run(10);
-  const [others, own] = [pool.submit(2, "carol"), pool.submit(8)];
-  expect(pool.hoursUntil(others)).toBeCloseTo(5, 1);
-  expect(pool.hoursUntil(own)).toBeGreaterThan(10);
+  const [small, large] = [pool.submit(1, "carol"), pool.submit(8, "dan")];
+  expect(pool.hoursUntil(small)).toBeCloseTo(5, 1);
+  expect(pool.hoursUntil(large)).toBeGreaterThan(10);
 });
 
 it("says nothing behind a job without a time limit", () => {

@@ -86,18 +86,12 @@ export class World extends TestCluster {
       const plan = testPlan({ dedicated: { least: rented.least, most: rented.most } });
       this.must({ kind: "createPool", at, requestId: "pool", plan });
     }
-    if (minRunSeconds !== null) {
-      const rules = { defaults: {}, limits: {}, preemption: { minRunSeconds } };
-      this.must({
-        kind: "setPool",
-        at,
-        requestId: "fair",
-        pool: POOL,
-        setupTask: null,
-        healthChecks: [],
-        rules,
-      });
-    }
+    const preemption =
+      minRunSeconds === null
+        ? ({ preemption: "priority" } as const)
+        : { rules: { defaults: {}, limits: {}, preemption: { minRunSeconds } } };
+    const settings = { pool: POOL, setupTask: null, healthChecks: [], ...preemption };
+    this.must({ kind: "setPool", at, requestId: "preemption", ...settings });
     if (quota !== undefined)
       this.must({ kind: "setQuota", at, requestId: "quota", quota: { ...quota, workspace: "", pool: POOL } });
     for (const fault of faults)
