@@ -1,6 +1,8 @@
 import { inPresentTime } from "../model/clock-jump.ts";
+import { poolId } from "../model/ids.ts";
 import { activeAttempt, type JobRecord } from "../model/job/job.ts";
 import { settle, terminating } from "../state/finish.ts";
+import { listPoolNames } from "../state/nodes/pool-names.ts";
 import type { StateView } from "../state/state-view.ts";
 import type { State } from "../state/state.ts";
 import { isFrozen } from "./frozen.ts";
@@ -17,6 +19,16 @@ export interface Migrate {
 export function needsMigration(view: StateView): boolean {
   if (view.mesh === null || !isFrozen(view.mesh)) return false;
   return isTooOldToRoll(view.mesh) || listOldAttempts(view).length > 0;
+}
+
+/** In the frozen formats, `preemption: priority` was the default. The pools that had it keep it. */
+export function keepPreemption(state: State): void {
+  const { mesh } = state;
+  if (mesh === null) return;
+  const priorityPools = listPoolNames(state)
+    .map(poolId)
+    .filter((pool) => mesh.pools?.[pool]?.rules?.preemption === undefined);
+  state.setMesh({ ...mesh, priorityPools });
 }
 
 /** Stops the attempts that today's nodes cannot go on with. Their jobs are queued again, and use no retry. */

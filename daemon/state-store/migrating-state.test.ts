@@ -5,7 +5,8 @@ import { needsMigration, type Migrate } from "../../migration/migrate.ts";
 import { ROLLING_FORMAT } from "../../migration/rolling.ts";
 import type { ApplyResult, Command } from "../../model/command.ts";
 import { FORMAT } from "../../model/format.ts";
-import { jobId } from "../../model/ids.ts";
+import { jobId, poolId } from "../../model/ids.ts";
+import { fairPreemptionOf } from "../../model/pool/pool-rules.ts";
 import { canonicalState } from "../../state/digest.ts";
 import { TestCluster, testFacts } from "../../state/testing/cluster.fixture.ts";
 import { bringUp, drawCommands, histories } from "../../state/testing/history.fixture.ts";
@@ -144,6 +145,27 @@ describe("a mesh with a running job", () => {
     voter.apply(register(FORMAT));
     expect(voter.state.view.mesh?.format).toBe(FORMAT);
     expect(voter.state.view.job(job)?.state.kind).toBe("running");
+  });
+
+  it.each([
+    ["a rolling upgrade", register(FORMAT)],
+    ["a migration at once", MIGRATE],
+  ])("keeps the preemption of its pools through %s, and only new pools are fair", (_, changeOver) => {
+    const voter = voterOf(ROLLING_FORMAT);
+    const rules = { defaults: {}, limits: {}, preemption: { minRunSeconds: 5 } };
+    const setPool = (name: string, more = {}): ApplyResult => {
+      const settings = { pool: poolId(name), setupTask: null, healthChecks: [], ...more };
+      return voter.apply({ kind: "setPool", at: MIGRATE.at, requestId: name, ...settings });
+    };
+    setPool("plain");
+    setPool("chosen", { rules });
+    voter.apply(changeOver);
+    setPool("new");
+    voter.restart();
+    const minRunSeconds = ["default", "plain", "chosen", "new"].map(
+      (name) => fairPreemptionOf(voter.state.view.mesh, poolId(name))?.minRunSeconds,
+    );
+    expect(minRunSeconds).toEqual([undefined, undefined, 5, 1_800]);
   });
 
   it("of the last release is migrated at once if the job began under an earlier one", () => {

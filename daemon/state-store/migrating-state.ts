@@ -1,5 +1,5 @@
 import { createFrozenState, isFrozen, leaveFrozenFormats, type FrozenState } from "../../migration/frozen.ts";
-import { requeueOldAttempts, type Migrate } from "../../migration/migrate.ts";
+import { keepPreemption, requeueOldAttempts, type Migrate } from "../../migration/migrate.ts";
 import type { ApplyResult, Command } from "../../model/command.ts";
 import type { MeshEvent } from "../../model/events/mesh-event.ts";
 import { APPLIED } from "../../state/refusal.ts";
@@ -60,6 +60,7 @@ export class MigratingState implements StateMachine {
       state.files.audits = frozen.view.files.audits;
       if (isOfFrozenMesh(state)) return;
       this.#frozen = null;
+      keepPreemption(state);
       requeueOldAttempts(state, command);
     });
   }
