@@ -150,7 +150,7 @@ function factsView(pool: Pool, scalingPlan: ScalingPlan | null): ComponentChild 
   return facts([
     ["GPUs allocated", gpusAllocated(pool)],
     ["Queue order", pool.order === "need" ? "smaller jobs first" : "earlier jobs first"],
-    ["Preemption", pool.preemption ? `${pool.preemption}, after a run time of ${minRunTime}` : ""],
+    ["Preemption", pool.preemption ? `${pool.preemption}, after a run time of ${minRunTime}` : "priority"],
     ["Resumable", pool.busyGpus ? describeResumableShare(pool.busyGpus) : ""],
     [
       "Exempt",

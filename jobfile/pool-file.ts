@@ -52,13 +52,13 @@ export const poolFile = record({
   order: z
     .enum(QUEUE_ORDERS, QUEUE_ORDERS.join(" or "))
     .describe(
-      "The order of queued jobs with the same user, workspace and priority. With `need`, jobs that need fewer GPU-hours go first. With `arrival`, jobs go in the order of submission. If the file leaves out `order`, the pool keeps its current setting. See docs/operating/scheduling.md.",
+      "Whether the size of a job counts in the order of the queue. With `need`, jobs that need fewer GPU-hours go earlier. With `arrival`, size does not count. If the file leaves out `order`, the pool keeps its current setting. See docs/operating/scheduling.md.",
     )
     .optional(),
   preemption: z
     .enum(["priority", "fair"], "priority or fair")
     .describe(
-      "With `preemption: fair`, a job may also preempt resumable jobs of equal priority. It may do so to get its user's fair share, to take back GPUs that were reserved for it, or to move smaller jobs to other nodes. Default: `priority`. See docs/jobs/preemption.md.",
+      "With `preemption: fair`, a job may also preempt resumable jobs of equal priority. It may do so to get its user's fair share, to take back GPUs that were reserved for it, to run a short job, or to move smaller jobs to other nodes. With `priority`, only a higher priority preempts. A new pool has `fair`. If the file leaves out `preemption`, the pool keeps its current setting. See docs/jobs/preemption.md.",
     )
     .optional(),
   minRunTime: duration
@@ -163,15 +163,20 @@ export const poolFile = record({
 
 export type PoolFileSettings = Pick<
   SetPool,
-  "setupTask" | "healthChecks" | "volumes" | "order" | "jobSettings" | "rules"
+  "setupTask" | "healthChecks" | "volumes" | "order" | "preemption" | "jobSettings" | "rules"
 >;
 
 export type ParsedPool =
   | ({ readonly kind: "pool"; readonly warning?: string } & PoolFileSettings)
   | { readonly kind: "faults"; readonly faults: readonly Fault[] };
 
-/** Any text gives a pool's settings, or all its faults. A part that the file leaves out is empty. */
-export function parsePoolFile(text: string): ParsedPool {
+export type Preemption = z.infer<typeof poolFile>["preemption"];
+
+/**
+ * Any text gives a pool's settings, or all its faults. A part that the file leaves out is empty.
+ * @param kept applies if the file has no `preemption`; absent for a pool that is fair by default
+ */
+export function parsePoolFile(text: string, kept?: Preemption): ParsedPool {
   const read = readDocument(text);
   if (read.kind === "faults") return refused(read.faults);
   const other = faultOfKind(read.value, "pool");
@@ -192,11 +197,12 @@ export function parsePoolFile(text: string): ParsedPool {
   }));
   if (shown.length > 0) return refused(shown);
   const jobSettings = toJobSettings(checked.data);
-  const rules = toRules(checked.data);
+  const file = { ...checked.data, preemption: checked.data.preemption ?? kept };
+  const rules = toRules(file);
   const fault = checkJobSettings(jobSettings) ?? (rules && checkRules(rules));
   if (fault !== null) return refused([fault]);
   const mounted = volumesOf(checked.data);
-  const warning = [...warnOfPool(checked.data, jobSettings), ...warnOfVolumes(mounted)].join("; ");
+  const warning = [...warnOfPool(file, jobSettings), ...warnOfVolumes(mounted)].join("; ");
   return {
     kind: "pool",
     ...(warning && { warning }),
@@ -204,6 +210,7 @@ export function parsePoolFile(text: string): ParsedPool {
     ...(rules && { rules }),
     ...(mounted && { volumes: toVolumes(mounted) }),
     ...(order === undefined ? {} : { order }),
+    ...(file.preemption === "priority" && { preemption: file.preemption }),
     setupTask:
       setupTask === undefined
         ? null
@@ -227,8 +234,8 @@ export function parsePoolFile(text: string): ParsedPool {
 function* warnOfPool(file: z.infer<typeof poolFile>, { prolog, epilog }: JobSettings): Iterable<string> {
   const { minRunTime, preemption, setupTask, healthChecks = [] } = file;
   const { onHang = "report", hangAfter } = file.defaults ?? {};
-  if (minRunTime !== undefined && preemption !== "fair")
-    yield "minRunTime has no effect without fair preemption: add preemption: fair";
+  if (minRunTime !== undefined && preemption === "priority")
+    yield "minRunTime has no effect without fair preemption: set preemption: fair";
   if (onHang !== "report" && hangAfter === "never")
     yield "defaults.onHang has no effect with hangAfter: never: remove one of the two";
   for (const [name, command] of Object.entries({ setupTask, prolog, epilog }))
@@ -250,7 +257,8 @@ function toJobSettings(file: z.infer<typeof poolFile>): JobSettings {
 }
 
 function toRules({ defaults, limits, preemption, minRunTime }: z.infer<typeof poolFile>): PoolRules | null {
-  if ((defaults ?? limits) === undefined && preemption !== "fair") return null;
+  const namesFair = preemption === undefined ? minRunTime !== undefined : preemption === "fair";
+  if ((defaults ?? limits) === undefined && !namesFair) return null;
   const minRunSeconds = given(minRunTime, durationSeconds) ?? MIN_RUN_SECONDS_DEFAULT;
   const [timeSeconds, idleSeconds] = [limits?.time, limits?.idle].map(
     (text) => given(text, durationSeconds) ?? undefined,
@@ -258,7 +266,7 @@ function toRules({ defaults, limits, preemption, minRunTime }: z.infer<typeof po
   return {
     defaults: toKeptNames(defaults),
     limits: defined({ timeSeconds, priority: limits?.priority, idleSeconds }),
-    ...(preemption === "fair" && { preemption: { minRunSeconds } }),
+    ...(namesFair && { preemption: { minRunSeconds } }),
   };
 }
 

@@ -13,6 +13,7 @@ import {
   HOOK_TIMEOUT_DEFAULT,
   SETUP_TIMEOUT_DEFAULT,
   type PoolFileSettings,
+  type Preemption,
 } from "./pool-file.ts";
 
 /**
@@ -24,7 +25,7 @@ export function toPoolFile(settings: Partial<PoolFileSettings>): Entries {
   const { env, mounts, prolog, epilog, ...asWritten } = jobSettings;
   return defined({
     order,
-    preemption: rules?.preemption && "fair",
+    preemption: namePreemption(settings),
     minRunTime: given(unless(MIN_RUN_SECONDS_DEFAULT, rules?.preemption?.minRunSeconds), exactSpan),
     defaults: unlessEmpty(canonical(rules?.defaults ?? {}).job),
     limits: unlessEmpty(given(rules?.limits, writeLimits)),
@@ -55,6 +56,11 @@ export function toPoolFile(settings: Partial<PoolFileSettings>): Entries {
     epilog: given(epilog, (hook) => writeCommand(hook, HOOK_TIMEOUT_DEFAULT)),
     ...asWritten,
   });
+}
+
+/** Undefined for a pool that has its mesh's default. */
+export function namePreemption({ rules, preemption }: Partial<PoolFileSettings>): Preemption {
+  return rules?.preemption === undefined ? preemption : "fair";
 }
 
 /** As YAML, with scripts of several lines as blocks. */

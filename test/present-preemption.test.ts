@@ -2,6 +2,7 @@ import { expect, it } from "vitest";
 import { gpuHistory } from "../daemon/api/events/gpu-history.ts";
 import { presentJob } from "../daemon/api/jobs/present-job.ts";
 import { FairPool, ON_NOTICE, ON_TIMER } from "../scheduler/cycle.fair-pool.fixture.ts";
+import { orderByArrival } from "../scheduler/cycle.fixture.ts";
 import { eventsOf } from "../state/events/events.fixture.ts";
 import { presentBusyGpus } from "../daemon/api/pools/busy-gpus.ts";
 import { meshMetrics } from "../daemon/http/metrics/mesh-metrics.ts";
@@ -14,6 +15,7 @@ import { Visibility } from "../state/visibility.ts";
 
 it("a job says whose reservation it uses, for as long as that job waits", () => {
   const pool = new FairPool(2);
+  orderByArrival(pool);
   pool.runOn("dev1", "ada", 1);
   const wide = pool.ask("bob", 8, { nodeCount: 2 });
   pool.after(11);

@@ -22,12 +22,13 @@ it("gpumesh shares lists fair-share penalties", async () => {
     slots: 0,
     gpuHours: 2,
     slotHours: 16,
-    lagSeconds: 60,
+    lagSeconds: 180,
+    heldLagSeconds: 120,
   };
   await bench.serve({ ListShares: (_, reply) => reply(null, { shares: [vision, alice] }) });
   const { stdout } = await bench.run(["shares"]);
   expect(stdout.split("\n").slice(1, 3)).toEqual([
-    expect.stringMatching(/^h100 +workspace vision +24 +192 +310\.5 +2484\.0 +1d1h$/),
-    expect.stringMatching(/^h100 +alice +0 +0 +2\.0 +16\.0 +1m$/),
+    expect.stringMatching(/^h100 +workspace vision +24 +192 +310\.5 +2484\.0 +- +1d1h +1d1h$/),
+    expect.stringMatching(/^h100 +alice +0 +0 +2\.0 +16\.0 +2m +1m +3m$/),
   ]);
 });

@@ -22,7 +22,7 @@ it.each([
   ["seed has no effect", { ...sweep, seed: 2 }],
   ["parameters.A.step has no effect", { ...sweep, search: "random", trials: 2, parameters: range }],
   ["parameters.A.scale has no effect", { ...sweep, parameters: { A: { values: [1], scale: "log" } } }],
-  ["minRunTime has no effect", { minRunTime: "1h" }],
+  ["minRunTime has no effect", { preemption: "priority", minRunTime: "1h" }],
   ["defaults.onHang has no effect", { defaults: { onHang: "fail", hangAfter: "never" } }],
   ["setupTask goes on", { setupTask: { commandLine: "a\nb" } }],
   ["health check disk goes on", { healthChecks: [{ name: "disk", commandLine: "a\nb" }] }],

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { FairPool } from "../../scheduler/cycle.fair-pool.fixture.ts";
-import { nodeId, type JobId } from "../../model/ids.ts";
+import { nodeId, poolId, type JobId } from "../../model/ids.ts";
 import { TestCluster } from "../../state/testing/cluster.fixture.ts";
 import { findSessionChange } from "./exec-sessions.ts";
 
@@ -26,9 +26,11 @@ it("a session opens with one node's report, and closes only when all nodes of th
   expect(pool.job(job).state).not.toHaveProperty("hasSession");
 });
 
-it("a pool without preemption: fair commits no sessions", () => {
+it("a pool with preemption: priority commits no sessions", () => {
   const cluster = new TestCluster();
   cluster.register("dev1");
+  const settings = { pool: poolId("default"), setupTask: null, healthChecks: [] };
+  cluster.must({ kind: "setPool", at: cluster.now, requestId: "pool", ...settings, preemption: "priority" });
   const job = cluster.submit();
   cluster.run(job, "dev1");
   expect(hear(cluster, job, { dev1: true })).toBeNull();

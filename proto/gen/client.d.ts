@@ -2435,7 +2435,7 @@ interface Pool__Output {
    */
   'volumes': (string)[];
   /**
-   * need or arrival: whose turn it is among the jobs of one user, workspace and priority.
+   * need or arrival: whether the size of a job counts in the order of the queue.
    */
   'order': (string);
   /**
@@ -2448,7 +2448,7 @@ interface Pool__Output {
   'defaultsJson'?: (string);
   'limits'?: (string);
   /**
-   * `fair`, and the minimum run time of an attempt, if the pool file has `preemption: fair`; else absent.
+   * `fair`, and the minimum run time of an attempt, if the pool has `preemption: fair`; else absent.
    */
   'preemption'?: (string);
   'minRunSeconds'?: (number);

@@ -48,7 +48,7 @@ export function describeFairPreemption(question: Question): string | null {
     const rules = { ...poolRules(view.mesh, pool), preemption: { minRunSeconds: MIN_RUN_SECONDS_DEFAULT } };
     const found = findPreemptionAlone(overlay(view, { kind: "rules", pool, rules }), job, now);
     if (found === null) return describeSparedJob(question);
-    return `${nameAll(question, found.victims)} could ${describeFate(found.rule)}, but pool ${pool} lacks "preemption: fair": an operator can add that to its file`;
+    return `${nameAll(question, found.victims)} could ${describeFate(found.rule)}, but pool ${pool} lacks "preemption: fair": an operator can switch it with: gpumesh pool set ${pool} --set preemption=fair`;
   }
   const coming = findComingPreemption(view, job, now);
   const found = coming ?? findPreemptionAlone(view, job, now);

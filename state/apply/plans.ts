@@ -94,12 +94,13 @@ export function endPlan(state: State, pool: PoolId): void {
   if (machines.values().some((machine) => machine.pool === pool)) return;
   state.cloud.removePlan(pool);
   const { mesh } = state;
-  if (mesh?.pools?.[pool] === undefined) return;
+  if (mesh === null) return;
   if (state.nodes.values().some(({ facts, leaving }) => facts?.pool === pool && leaving === undefined))
     return;
-  const { [pool]: _, ...pools } = mesh.pools;
+  const { [pool]: _, ...pools } = mesh.pools ?? {};
   const { [pool]: __, ...queueOrders } = mesh.queueOrders ?? {};
-  state.setMesh({ ...mesh, pools, queueOrders });
+  const priorityPools = mesh.priorityPools?.filter((other) => other !== pool) ?? [];
+  state.setMesh({ ...mesh, pools, queueOrders, priorityPools });
 }
 
 export function noteStrays(state: State, { pool, strays, isFinal }: NoteStrays): ApplyResult {

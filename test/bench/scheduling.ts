@@ -8,7 +8,6 @@ import type { Command } from "../../model/command.ts";
 import { DEFAULT_POOL, nodeId } from "../../model/ids.ts";
 import { PRIORITIES } from "../../model/job/job.ts";
 import type { JobSpec } from "../../model/job/job.ts";
-import { MIN_RUN_SECONDS_DEFAULT } from "../../model/pool/pool-rules.ts";
 import { apply } from "../../state/apply.ts";
 import { testFacts, testSpec } from "../../state/testing/cluster.fixture.ts";
 import type { TestMachine } from "../../state/testing/cluster.fixture.ts";
@@ -44,7 +43,7 @@ function gangs(count: number, nodeCount: number): Spec[] {
  * How fast the scheduler decides: its cycle on a state in memory, and the application of its decisions, on one core and
  * without log, network or disk. Nodes have 8 GPUs. In the larger rounds the queue asks for more than there is.
  *
- * `--fair` gives the pool `preemption: fair`. With `--team`, eleven users submit the jobs, and two of three save on notice.
+ * The pool has `preemption: priority`, or with `--fair` the default. With `--team`, eleven users submit the jobs, and two of three save on notice.
  */
 export function run({ rawFile, flags }: BenchArguments): Promise<BenchResult> {
   setting.isFair = flags.includes("--fair");
@@ -152,10 +151,9 @@ class Cluster {
       }
       this.#apply({ kind: "registerNode", at: NOW, facts: testFacts(name, machine) });
     });
-    if (!setting.isFair) return;
-    const rules = { defaults: {}, limits: {}, preemption: { minRunSeconds: MIN_RUN_SECONDS_DEFAULT } };
-    const pool = { pool: DEFAULT_POOL, setupTask: null, healthChecks: [], rules };
-    this.#apply({ kind: "setPool", at: NOW, requestId: "fair", ...pool });
+    if (setting.isFair) return;
+    const pool = { pool: DEFAULT_POOL, setupTask: null, healthChecks: [] };
+    this.#apply({ kind: "setPool", at: NOW, requestId: "priority", ...pool, preemption: "priority" });
   }
 
   submit(specs: readonly Spec[]): this {

@@ -50,11 +50,11 @@ it.each([0, 1])("warns of a reservation only without dedicated machines: %i", as
   expect(stdout.includes("cannot use a reservation")).toBe(dedicatedMost === 0);
 });
 
-it("gpumesh pool show names fair preemption only where the pool has it", async () => {
+it("gpumesh pool show names the pool's preemption", async () => {
   const pools = [{ name: "team", preemption: "fair", minRunSeconds: 1_800 }, { name: "plain" }];
   await bench.serve({ ListPools: (_, reply) => reply(null, { pools }) });
   expect((await bench.run(["pool", "show", "team"])).stdout).toMatch(/^preemption +fair, minRunTime: 30m$/m);
-  expect((await bench.run(["pool", "show", "plain"])).stdout).not.toContain("preemption");
+  expect((await bench.run(["pool", "show", "plain"])).stdout).toMatch(/^preemption +priority$/m);
 });
 
 it("gpumesh pool show gives the resumable share, and in a fair pool the exempt jobs", async () => {

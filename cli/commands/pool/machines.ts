@@ -165,7 +165,7 @@ async function shown(cli: Cli, options: GlobalOptions, mesh: Mesh, name: string)
 }
 
 function describePreemption({ preemption, minRunSeconds = 0 }: Pool__Output): string {
-  return preemption === undefined ? "" : `${preemption}, minRunTime: ${span(minRunSeconds * 1_000)}`;
+  return preemption === undefined ? "priority" : `${preemption}, minRunTime: ${span(minRunSeconds * 1_000)}`;
 }
 
 /** A pool without fair preemption shows the share too, because that says what it would gain. */

@@ -60,6 +60,18 @@ it("makes a pool once, and changes its plan", async () => {
   expect(store.view().cloud.plans.size).toBe(0);
 });
 
+it("a pool that is deleted and created again is fair", async () => {
+  const preemption = async (): Promise<unknown> =>
+    (await listPools(context, {}, caller("ann"))).pools?.find(({ name }) => name === "cloud")?.preemption;
+  await create(shape);
+  const request = { requestId: "by-priority", pool: "cloud", poolFile: "preemption: priority" };
+  await setPool(context, request, caller("ann"));
+  expect(await preemption()).toBeUndefined();
+  await deletePool(context, { requestId: "delete-cloud", pool: "cloud", atOnce: false });
+  await create(shape, "create-again");
+  expect(await preemption()).toBe("fair");
+});
+
 it("names what is missing or wrong in a plan", async () => {
   await expect(create({ dedicatedMost: 1 })).rejects.toThrow("--cpus and --memory");
   await expect(create({ ...shape, dedicatedLeast: 3 })).rejects.toThrow(

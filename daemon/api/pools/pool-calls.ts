@@ -1,5 +1,5 @@
 import { poolId, type PoolId } from "../../../model/ids.ts";
-import { describeLimits } from "../../../model/pool/pool-rules.ts";
+import { describeLimits, fairPreemptionOf } from "../../../model/pool/pool-rules.ts";
 import { orderOf } from "../../../model/queueing/need.ts";
 import { isReady, type NodeRecord } from "../../../model/node/node.ts";
 import type { ListPoolsReply } from "../../../proto/gen/gpumesh/v1/ListPoolsReply.ts";
@@ -41,7 +41,7 @@ export async function listPools(
       .toSorted(([a], [b]) => (a < b ? -1 : 1))
       .map(([name, own]) => {
         const settings = mesh?.pools?.[name];
-        const fair = settings?.rules?.preemption;
+        const fair = fairPreemptionOf(mesh, name);
         const busyGpus = presentBusyGpus(active.get(name) ?? [], visibility, context.now());
         return {
           name,

@@ -1,6 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
+import type { State } from "../../../state/state.ts";
 import { caller, contextOf, NOW, propose, storeOfMesh } from "../api.fixture.ts";
 import { editPoolFile, getPoolFile, setPool } from "./pool-file-calls.ts";
 
@@ -11,6 +12,8 @@ async function poolWith(poolFile: string) {
   let requests = 0;
   return {
     store,
+    set: (text: string) =>
+      setPool(context, { requestId: `request-${requests++}`, pool, poolFile: text }, caller("ann")),
     edit: (settings: string[], requestId = `request-${requests++}`, user = "ann") =>
       editPoolFile(context, { requestId, pool, settings }, caller(user, store)),
     read: async (name = pool): Promise<unknown> =>
@@ -37,6 +40,10 @@ const CHECK = { name: "disk", commandLine: "df" };
 it.each([
   [{ limits: { time: "1h", idle: "2h" } }, "limits.idle=null", { limits: { time: "1h" } }],
   [{ order: "arrival" }, "order=null", { order: "need" }],
+  [{}, "preemption=priority", { preemption: "priority" }],
+  [{ preemption: "priority" }, "preemption=null", { preemption: "fair" }],
+  [{ preemption: "priority" }, "preemption=fair", { preemption: "fair" }],
+  [{}, "minRunTime=5m", { preemption: "fair", minRunTime: "5m" }],
   [{ prolog: "a" }, "prolog.timeoutSeconds=5", { prolog: { commandLine: "a", timeoutSeconds: 5 } }],
   [{}, 'env.A={"b": 1}', { env: { A: '{"b": 1}' } }],
   [{}, "healthChecks.disk.commandLine=df", { healthChecks: [CHECK] }],
@@ -51,6 +58,31 @@ it.each([
   expect((await edit([setting])).faults).toEqual([]);
   expect(await read()).toEqual(expected);
 });
+
+it.each(["priority", "fair"])("a file without preemption keeps %s", async (preemption) => {
+  const { set, read } = await poolWith(JSON.stringify({ preemption }));
+  expect((await set("{}")).changes).toEqual({ list: [] });
+  expect(await read()).toEqual({ preemption });
+});
+
+it("minRunTime alone does not switch a pool to fair preemption", async () => {
+  const { set, read } = await poolWith("{preemption: priority}");
+  expect((await set("{minRunTime: 5m}")).warning).toContain("minRunTime has no effect");
+  expect(await read()).toEqual({ preemption: "priority" });
+});
+
+it.each(["edit", "set"])(
+  "in a mesh of the last release, %s removes fair preemption as it did",
+  async (way) => {
+    const { store, edit, set, read } = await poolWith("{preemption: fair}");
+    const state = store.view() as State;
+    const { priorityPools: _, ...mesh } = state.mesh!;
+    state.setMesh({ ...mesh, format: 9 });
+    await (way === "edit" ? edit(["preemption=null"]) : set("{}"));
+    expect(await read()).toEqual({});
+    expect((await set("{minRunTime: 5m}")).warning).toContain("minRunTime has no effect");
+  },
+);
 
 it("one setting that does not fit the others keeps all of them out", async () => {
   const { edit, read } = await poolWith("{defaults: {time: 4h}}");

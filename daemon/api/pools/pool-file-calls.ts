@@ -16,7 +16,12 @@ import { parseJobDocument } from "../../../jobfile/parse-job-file.ts";
 import { parsePoolFile, type PoolFileSettings } from "../../../jobfile/pool-file.ts";
 import { mergeSettings, SettingError } from "../../../jobfile/settings.ts";
 import { resolve } from "../../../jobfile/resolve.ts";
-import { comparePoolFiles, formatPoolFile, toPoolFile } from "../../../jobfile/to-pool-file.ts";
+import {
+  comparePoolFiles,
+  formatPoolFile,
+  namePreemption,
+  toPoolFile,
+} from "../../../jobfile/to-pool-file.ts";
 import { onFileServers } from "../../../model/data/file-server.ts";
 import { defined } from "../../../model/defined.ts";
 import { describeFault, type Fault } from "../../../model/fault.ts";
@@ -28,6 +33,7 @@ import type { SettingChange } from "../../../model/text/setting-changes.ts";
 import { hasMeshRole, type Principal } from "../../../model/users/principal.ts";
 import { listPoolNames } from "../../../state/nodes/pool-names.ts";
 import type { StateView } from "../../../state/state-view.ts";
+import { isOfFrozenMesh } from "../../state-store/migrating-state.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import {
   checkName,
@@ -58,10 +64,12 @@ export async function editPoolFile(
 ): Promise<SetPoolReply> {
   return replaceFile(context, request, user, (before) => {
     try {
-      // A file without `order` keeps the pool's, so removing it means naming the default.
+      // A file without `order` or `preemption` keeps the pool's, so removing one means naming its default.
+      const isNamed = "preemption" in before && !isOfFrozenMesh(storeOf(context).view());
+      const preemption = isNamed && { preemption: "fair" };
       const order = "order" in before && { order: "need" };
       const settings = request.settings.map((pair) => pair.replace(/(?<=^defaults\.).*/s, toShortPath));
-      return JSON.stringify({ ...order, ...mergeSettings(before, settings) });
+      return JSON.stringify({ ...order, ...preemption, ...mergeSettings(before, settings) });
     } catch (error) {
       throw error instanceof SettingError ? new CallError(status.INVALID_ARGUMENT, error.message) : error;
     }
@@ -91,10 +99,14 @@ async function replaceFile(
   for (let tries = 1; ; tries++) {
     const view = store.view();
     if (view.answerTo(requestId)?.kind === "applied") return { faults: [] };
-    const before = toPoolFile(readSettings(view, pool));
-    const parsed = parsePoolFile(write(before));
+    const present = readSettings(view, pool);
+    const before = toPoolFile(present);
+    // In the last release, a file without `preemption` means `priority`, and no command names that.
+    const isFrozen = isOfFrozenMesh(view);
+    const parsed = parsePoolFile(write(before), isFrozen ? "priority" : namePreemption(present));
     if (parsed.kind === "faults") return { faults: [...parsed.faults] };
-    const { kind: _, warning: ofFile, ...settings } = parsed;
+    const { kind: _, warning: ofFile, preemption, ...others } = parsed;
+    const settings = { ...others, ...(!isFrozen && defined({ preemption })) };
     const faults = checkSettings(context, pool, settings, user);
     if (faults.length > 0) return { faults: [...faults] };
     const after = toPoolFile({
@@ -121,7 +133,8 @@ async function replaceFile(
 }
 
 function readSettings({ mesh }: StateView, pool: PoolId): Partial<PoolFileSettings> {
-  return { ...mesh?.pools?.[pool], ...defined({ order: mesh?.queueOrders?.[pool] }) };
+  const preemption = mesh?.priorityPools?.includes(pool) ? ("priority" as const) : undefined;
+  return { ...mesh?.pools?.[pool], ...defined({ order: mesh?.queueOrders?.[pool], preemption }) };
 }
 
 function presentChange({ path, before, after }: SettingChange): PoolFileChange {
