@@ -170,8 +170,8 @@ describe("a mark", () => {
   }
   const STOP = ["job 3 takes the place of 2 (fairShare) on dev1"];
 
-  it("counts for 30 minutes if it came during the wait", () => {
-    expect([decide(29, 40), decide(31, 40)]).toEqual([STOP, []]);
+  it("counts for 20 minutes if it came during the wait", () => {
+    expect([decide(19, 40), decide(21, 40)]).toEqual([STOP, []]);
   });
 
   it("counts if it came at most 5 minutes before the wait", () => {
