@@ -22,7 +22,7 @@ const schedulerLayers: readonly Layer[] = [
   pure("scheduler/placement", ["model", "state"]),
   pure("scheduler/queue", ["model", "state", "scheduler/placement"]),
   {
-    ...pure("scheduler/preempt", ["model", "state", "scheduler/placement"]),
+    ...pure("scheduler/preempt", ["migration", "model", "state", "scheduler/placement"]),
     testsMayImport: ["scheduler/cycle", "scheduler/explain"],
   },
   pure("scheduler/autoscale", [
