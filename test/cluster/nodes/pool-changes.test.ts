@@ -93,6 +93,25 @@ it.each([
   expect(await does(`gpumesh ${second}`)).toContain(change);
 });
 
+it("a new pool has fair preemption until an operator switches it, and names the terms of a penalty", async () => {
+  expect(await does("gpumesh pool show default")).toMatch(/^preemption +fair, minRunTime: 30m$/m);
+  await does("gpumesh pool set default --set preemption=priority");
+  await does("echo '{}' | gpumesh pool set default -f -");
+  expect(await does("gpumesh pool show default")).toMatch(/^preemption +priority$/m);
+  expect(await does("gpumesh pool set default --set preemption=fair")).toContain("priority -> fair");
+
+  const wide = { command: "sleep 600", nodes: 2, slots: 2, time: "10h" };
+  const running = await mesh.submit(wide);
+  await mesh.inState(running, "running");
+  const queued = await mesh.submit(wide);
+  expect(await does(`gpumesh job why ${queued}`)).toMatch(/for its size .* for the share of the pool/s);
+  expect(await does("gpumesh shares")).toMatch(
+    /FOR-HOLDING +FOR-USAGE +PENALTY\n(.*\n)*default +admin .* 5d +\w+ +5d\n/,
+  );
+  await does(`gpumesh cancel ${queued} ${running}`);
+  await mesh.inState(running, "cancelled");
+});
+
 it("an empty node moves to another pool, follows only that pool's settings, and stays there after a restart", async () => {
   const node = async () => (await mesh.client.nodes()).find(({ name }) => name === "n2");
   const untilState = (state: string) =>
