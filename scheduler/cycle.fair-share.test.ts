@@ -36,7 +36,9 @@ function runAll(on: TestCluster): string {
       on.prepare(id);
       on.start(id);
     }
+    // The starts change who is first, and so who has the reservation.
     on.skip(HOUR_MS);
+    for (const command of plan(on)) on.must(command);
     for (const { id } of running) {
       on.exit(id, "dev1");
       on.stop(id);
@@ -73,7 +75,7 @@ describe("users who ask for more than there is", () => {
     expect(runAll(on)).toBe("aaaa");
     submit(on, "alice", 4);
     submit(on, "bob", 6);
-    expect(runAll(on)).toBe("bbbbababaa");
+    expect(runAll(on)).toBe("bababababb");
     on.skip(60 * dayMs);
     submit(on, "alice", 2);
     submit(on, "bob", 2);

@@ -52,11 +52,33 @@ describe("the penalty", () => {
     );
   });
 
-  it("is told without its sum and its user's terms to one who may not see that user's usage", () => {
+  it("is not told to one who may not see its user's usage", () => {
     const { pool, job } = halfHeld();
-    expect(explain(pool, job, "default")).toBe(
-      "its penalties in the queue include 64 h for its size (5 GPUs for 3 h, based on its time limit and its user's recent jobs), 3 h for the recent usage of workspace default",
-    );
+    expect(explain(pool, job, "default")).toBeNull();
+  });
+
+  it("lets no job start that a waiting one would preempt at once", () => {
+    const pool = new FairPool(1);
+    const first = pool.runOn("dev1", "eve", 8, { priority: "high" });
+    const urgent = pool.ask("ada", 8, { priority: 300, maxRunSeconds: 86_400 });
+    const small = pool.ask("bob", 1, { maxRunSeconds: 7_200 });
+    pool.finish(first);
+    pool.after(0);
+    expect([pool.where(urgent), pool.job(small).attempts]).toEqual(["dev1", 0]);
+  });
+
+  it("does not let a user refill the GPUs that a reservation has taken from them", () => {
+    const pool = new FairPool(1);
+    const limit = { maxRunSeconds: 4 * 3_600 };
+    const running = Array.from({ length: 8 }, () => pool.runOn("dev1", "bob", 1, limit));
+    const wide = pool.ask("ada", 8, limit);
+    pool.after(30);
+    for (let count = 0; count < 20; count++) pool.ask("bob", 1, limit);
+    for (const job of running) {
+      pool.finish(job);
+      pool.after(15);
+    }
+    expect(pool.where(wide)).toBe("dev1");
   });
 
   it("has no term for size with `order: arrival`", () => {
@@ -107,6 +129,22 @@ describe("the estimate of a run time", () => {
   });
 });
 
+it("a job that has run for long does not hide its user's new one, which may preempt", () => {
+  const pool = new FairPool(2);
+  pool.runOn("dev2", "eve", 8);
+  const old = pool.runOn("dev1", "ada", 8, ON_NOTICE);
+  pool.ask("wes", 8, { nodeNames: { only: ["dev2"] }, maxRunSeconds: 7_200 });
+  pool.skip(100 * HOUR_MS);
+  const urgent = pool.ask("eve", 8, { priority: "high", nodeNames: { only: ["dev1"] } });
+  pool.after(2);
+  pool.finish(urgent);
+  const long = pool.runOn("dev1", "ada", 8, ON_NOTICE);
+  pool.after(255);
+  const fresh = pool.ask("ada", 8, ON_NOTICE);
+  pool.after(5);
+  expect(pool.stops).toEqual([`${old} for ${urgent} by priority`, `${long} for ${fresh} by longJob`]);
+});
+
 describe("a user who floods the queue with jobs that fail at once", () => {
   function flood(pool: FairPool): void {
     for (let count = 0; count < 2 * RECENT_JOBS; count++) runToEnd(pool, "bob", 0, 1);
@@ -125,6 +163,17 @@ describe("a user who floods the queue with jobs that fail at once", () => {
     expect(penaltyNow().sizeMs).toBeLessThan(HOUR_MS);
     expect(gainMs).toBeLessThanOrEqual(before.sizeMs);
     expect(totalMs(penaltyNow())).toBeGreaterThanOrEqual(totalMs({ ...before, sizeMs: 0 }));
+  });
+
+  it("keeps a term for a long time limit, and does not preempt their own job for an equal one", () => {
+    const pool = new FairPool(1);
+    flood(pool);
+    const spec = { ...ON_NOTICE, maxRunSeconds: 48 * 3_600 };
+    pool.runOn("dev1", "bob", 8, spec);
+    const twin = pool.ask("bob", 8, spec);
+    pool.after(24 * 60);
+    expect(pool.stops).toEqual([]);
+    expect(penaltiesAt(pool.state, pool.now)(pool.job(twin)).sizeMs).toBeGreaterThan(2 * SIZE_PENALTY_MS);
   });
 
   it.each([{}, ON_NOTICE, { maxRunSeconds: 7_200 }])("gets no right to preempt another user: %j", (spec) => {

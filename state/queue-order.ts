@@ -1,7 +1,7 @@
-import { isOwedStart } from "../model/job/job-reservation.ts";
+import { isOwedStart, findReservation } from "../model/job/job-reservation.ts";
 import type { JobRecord, JobSpec, JobSummary } from "../model/job/job.ts";
 import { holderKey, poolDays, poolPart, type Holder } from "../model/queueing/account.ts";
-import { needOf, orderOf, ownerOf, type Need } from "../model/queueing/need.ts";
+import { needOf, orderOf, ownerOf, type Need, DEFAULT_RUN_MS } from "../model/queueing/need.ts";
 import {
   HELD_PENALTY_MS,
   sizePenaltyMs,
@@ -11,6 +11,7 @@ import {
 } from "../model/queueing/penalty.ts";
 import { spentBy } from "./fair-share.ts";
 import type { StateView } from "./state-view.ts";
+import { WHOLE_GPU } from "../model/job/gpu-part.ts";
 
 type Books = Pick<StateView, "accounts" | "usageOf" | "poolSize">;
 type QueueView = Books & Pick<StateView, "mesh" | "durations">;
@@ -29,6 +30,15 @@ export function needIn(
   job: Pick<JobSummary, "spec" | "submittedBy" | "used">,
 ): Need {
   return needOf(job, view.durations.meanOf(job));
+}
+
+/**
+ * The same for a decision to stop its owner's jobs: the whole time limit, or at least an hour. After a few jobs that
+ * failed at once, equal jobs would else preempt each other.
+ */
+export function cautiousNeedIn(view: Pick<StateView, "durations">, job: JobRecord): Need {
+  const hasLimit = job.spec.maxRunSeconds !== undefined;
+  return needOf(job, hasLimit ? null : Math.max(DEFAULT_RUN_MS, view.durations.meanOf(job) ?? 0));
 }
 
 /** The terms (ms) that a user or workspace gives to all its jobs at `now` (Unix ms). */
@@ -65,7 +75,30 @@ export function penaltiesAt(view: QueueView, now: number): (job: JobSummary) => 
  *
  * @returns a function that is valid until the state changes
  */
-export function lagsAt(view: QueueView, now: number): (job: JobRecord) => number {
+export function lagsAt(
+  view: QueueView & Pick<StateView, "freeCapacities">,
+  now: number,
+): (job: JobRecord) => number {
   const penaltyOf = penaltiesAt(view, now);
-  return (job) => (isOwedStart(job) ? 0 : totalMs(penaltyOf(job)));
+  return (job) => (isOwedStart(job) ? 0 : totalMs(penaltyOf(job), reservedCreditMs(view, job)));
+}
+
+/**
+ * A reservation drains its nodes, which lowers the term for holding of those who ran there. They would pass the job,
+ * fill the nodes again, and so on. So the job gains as much as they can.
+ */
+export function reservedCreditMs(
+  view: Pick<StateView, "freeCapacities" | "poolSize">,
+  job: JobRecord,
+): number {
+  const reservation = findReservation(job);
+  if (reservation?.kind !== "future") return 0;
+  const nodes = view.freeCapacities();
+  const idle = { gpuThousandths: 0, slots: 0 };
+  for (const { node, gpus, slots } of reservation.parts) {
+    const { freeGpus = 0, freeSlots = 0 } = nodes.get(node)?.traits ?? {};
+    idle.gpuThousandths += Math.min(gpus, freeGpus) * WHOLE_GPU;
+    idle.slots += Math.min(slots, freeSlots);
+  }
+  return HELD_PENALTY_MS * poolPart(idle, view.poolSize(job.spec.pool));
 }

@@ -12,7 +12,7 @@ import { declaresSaveOnNotice } from "./saves-on-notice.ts";
 export const AT_MARK_MS = 10_000;
 /** A job that does not save on notice is preempted only this shortly after a mark. */
 export const UNSAVED_MS_MAX = 300_000;
-/** The same for a mark that came while the job that preempts it was waiting. */
+/** The same for a mark that came after the job that preempts it was submitted. */
 export const UNSAVED_DURING_WAIT_MS_MAX = 1_200_000;
 
 /** Up to when (Unix ms) the checkpoint has the job's work, by the job's own word; undefined for a guessed one. */

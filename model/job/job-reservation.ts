@@ -37,10 +37,11 @@ export function findReservation(job: JobRecord): JobReservation | null {
   return { kind: isReturn ? "return" : "future", parts, freeAt };
 }
 
-/** Whether an attempt was stopped so that the queued job can start: that of a victim, or its own, to move up. */
+/** Whether an attempt is stopped so that the job can start: that of a victim, or its own, to move up. */
 export function isOwedStart(job: JobRecord): boolean {
-  if (job.state.kind !== "queued") return false;
-  const outcome = job.history.at(-1)?.outcome;
+  const { state, history } = job;
+  if (state.kind !== "queued" && state.kind !== "terminating") return false;
+  const outcome = state.kind === "queued" ? history.at(-1)?.outcome : state.outcome;
   const movesUp = outcome?.kind === "retry" && outcome.cause.kind === "move" && outcome.cause.up === true;
   return movesUp || findReservation(job)?.kind === "immediate";
 }

@@ -28,7 +28,8 @@ export function usePenaltyMs(poolDays: number): number {
   return (USE_PENALTY_MS_MAX * poolDays) / (1 + poolDays);
 }
 
-/** The sum, damped so that it stays below one step of priority. A cap would make all large jobs equal. */
-export function totalMs({ sizeMs, heldMs, userUseMs, workspaceUseMs }: Penalty): number {
-  return Math.floor((STEP_MS - 1) * Math.tanh((sizeMs + heldMs + userUseMs + workspaceUseMs) / STEP_MS));
+/** The sum less the credit, damped so that it stays below one step of priority. A cap would make all large jobs equal. */
+export function totalMs({ sizeMs, heldMs, userUseMs, workspaceUseMs }: Penalty, creditMs = 0): number {
+  const sumMs = Math.max(0, sizeMs + heldMs + userUseMs + workspaceUseMs - creditMs);
+  return Math.floor((STEP_MS - 1) * Math.tanh(sumMs / STEP_MS));
 }

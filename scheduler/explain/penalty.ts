@@ -3,8 +3,7 @@ import type { JobRecord, SpecSummary } from "../../model/job/job.ts";
 import type { StateView } from "../../state/state-view.ts";
 import { count } from "./demand.ts";
 import { listComponents } from "../../model/job/components.ts";
-import { lagsAt, needIn, penaltiesAt } from "../../state/queue-order.ts";
-import { totalMs } from "../../model/queueing/penalty.ts";
+import { lagsAt, needIn, penaltiesAt, reservedCreditMs } from "../../state/queue-order.ts";
 
 const SOURCES = {
   limit: "based on its time limit and its user's recent jobs",
@@ -24,28 +23,28 @@ interface Question {
   readonly visibility: Visibility;
 }
 
-/** The terms of a queued job's penalty; null if it has none. Its user's are left out for those who may not see them. */
+/** The terms of a queued job's penalty; null if it has none, and for those who may not see its user's usage. */
 export function describePenalty({ view, job, now, visibility }: Question): string | null {
-  if (lagsAt(view, now)(job) < TERM_MS_MIN) return null;
+  const lagMs = lagsAt(view, now)(job);
+  if (lagMs < TERM_MS_MIN || !visibility.showsUsageOf(job.submittedBy)) return null;
   const { spec, submittedBy } = job;
   const penalty = penaltiesAt(view, now)(job);
   const { runMs, from } = needIn(view, job);
   const size = listComponents(spec).map(describeSize).join(" + ");
-  const showsUser = visibility.showsUsageOf(submittedBy);
   const terms = [
     [penalty.sizeMs, `its size (${size} for ${durationText(runMs)}, ${SOURCES[from]})`],
-    [showsUser ? penalty.heldMs : 0, `the share of the pool that ${submittedBy} holds`],
-    [showsUser ? penalty.userUseMs : 0, `the recent usage of ${submittedBy}`],
+    [penalty.heldMs, `the share of the pool that ${submittedBy} holds`],
+    [penalty.userUseMs, `the recent usage of ${submittedBy}`],
     [penalty.workspaceUseMs, `the recent usage of workspace ${spec.workspace}`],
   ] as const;
   const named = terms
     .filter(([ms]) => ms >= TERM_MS_MIN)
     .map(([ms, what]) => `${durationText(ms)} for ${what}`);
   if (named.length === 0) return null;
-  const opening = showsUser
-    ? `it is queued as if submitted ${durationText(totalMs(penalty))} later, from penalties of`
-    : "its penalties in the queue include";
-  return `${opening} ${named.join(", ")}`;
+  const creditMs = reservedCreditMs(view, job);
+  const credit =
+    creditMs < TERM_MS_MIN ? "" : `, less ${durationText(creditMs)} for the idle part of its reservation`;
+  return `it is queued as if submitted ${durationText(lagMs)} later, from penalties of ${named.join(", ")}${credit}`;
 }
 
 export function describeSize({ nodeCount, shape }: Pick<SpecSummary, "nodeCount" | "shape">): string {

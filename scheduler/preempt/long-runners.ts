@@ -6,14 +6,14 @@ import { representatives } from "../../state/indexes/order-index.ts";
 import type { PlanView } from "../../state/planning/what-if.ts";
 import { ranUntil } from "../../state/preemption.ts";
 import { protectedUntil } from "../../state/protection.ts";
-import { needIn } from "../../state/queue-order.ts";
+import { cautiousNeedIn } from "../../state/queue-order.ts";
 
 /** A job is preempted once it has had this many times what a waiting one of its owner needs. */
 export const FACTOR = 4;
 
 /** Whether the running job has used much more than the waiting one needs of as many GPUs. */
 export function hasOutrun(view: PlanView, job: JobRecord, waiting: JobRecord, now: number): boolean {
-  const need = needIn(view, waiting);
+  const need = cautiousNeedIn(view, waiting);
   return ranUntil(job, now) >= outrunMs(job, need.gpus, workOf(need));
 }
 
@@ -43,7 +43,10 @@ function leastWork(view: PlanView, pool: PoolId): ReadonlyMap<string, ReadonlyMa
     const [owner, size] = [ownerOf(job), gpusNeeded(job.spec)];
     if (findReservation(job)?.kind === "immediate") served.add(owner);
     const sizes = owners.get(owner) ?? new Map<number, number>();
-    owners.set(owner, sizes.set(size, Math.min(sizes.get(size) ?? Infinity, workOf(needIn(view, job)))));
+    owners.set(
+      owner,
+      sizes.set(size, Math.min(sizes.get(size) ?? Infinity, workOf(cautiousNeedIn(view, job)))),
+    );
   }
   for (const owner of served) owners.delete(owner);
   return owners;

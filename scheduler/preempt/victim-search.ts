@@ -14,6 +14,7 @@ import type { PendingReleases } from "./pending-releases.ts";
 import type { Planning } from "./planning.ts";
 import { buildRule, outranksRunningJob, type Unprotected, type VictimRule } from "./victim-rules.ts";
 import { nameDiskShortages } from "../../model/job/disk-shortage.ts";
+import { cautiousNeedIn } from "../../state/queue-order.ts";
 
 /** Each chain costs a search of all nodes. Beyond so many in one plan, a victim has only its own price. */
 const CHAINS_MAX = 32;
@@ -64,7 +65,7 @@ export class VictimSearch {
     const { view, now } = this.#plan;
     if (findReservation(job) !== null) return false;
     // Its earlier attempts have shown it to be long.
-    if (isOfShortKind(job) && !isShort(job, now)) return false;
+    if ((isOfShortKind(job) && !isShort(job, now)) || cautiousNeedIn(view, job).from === "run") return false;
     // It must spare a job that has preempted it.
     if (listPreemptors(job).some((id) => view.preemptionCosts.has(id))) return false;
     // Its limit may be too short to be worth some victim's stop.

@@ -7,6 +7,8 @@ const { default: BTree } = sortedBTree;
 
 /** An estimate comes from so many jobs. */
 export const RECENT_JOBS = 20;
+/** An estimate of nothing would cancel any time limit. */
+const RUN_SECONDS_MIN = 60;
 
 type Job = Pick<JobSummary, "spec" | "submittedBy">;
 
@@ -60,7 +62,7 @@ class Runs {
     if (this.#meanMs !== null) return this.#meanMs;
     const recent = Iterator.from(this.#newestFirst.keys()).take(RECENT_JOBS).toArray();
     const logs = recent.reduce((sum, { seconds }) => sum + Math.log1p(seconds), 0);
-    return (this.#meanMs = Math.round(Math.expm1(logs / recent.length)) * 1_000);
+    return (this.#meanMs = Math.max(RUN_SECONDS_MIN, Math.round(Math.expm1(logs / recent.length))) * 1_000);
   }
 
   add(run: Run): void {
