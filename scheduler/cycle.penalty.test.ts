@@ -67,6 +67,18 @@ describe("the penalty", () => {
     expect([pool.where(urgent), pool.job(small).attempts]).toEqual(["dev1", 0]);
   });
 
+  it("still counts between two jobs, of which one would preempt a third", () => {
+    const pool = new FairPool(1);
+    const first = pool.runOn("dev1", "eve", 8, { priority: "high" });
+    pool.ask("cy", 1, { nodeNames: { only: ["gone"] }, maxRunSeconds: 600 });
+    pool.ask("bob", 8, { priority: 300, maxRunSeconds: 100 * 3_600 });
+    pool.skip(60 * HOUR_MS);
+    const small = pool.ask("ada", 1, { priority: 300, maxRunSeconds: 7_200 });
+    pool.finish(first);
+    pool.after(0);
+    expect(pool.where(small)).toBe("dev1");
+  });
+
   it("does not let a user refill the GPUs that a reservation has taken from them", () => {
     const pool = new FairPool(1);
     const limit = { maxRunSeconds: 4 * 3_600 };

@@ -2,7 +2,7 @@ import sortedBTree from "sorted-btree";
 import { priorityPoints, type JobRecord } from "../../model/job/job.ts";
 import { standsSince } from "../../model/queueing/queue-position.ts";
 import type { LineGroup, QueueBranch } from "../../state/indexes/order-index.ts";
-import { isLessUrgent } from "../../state/preemption.ts";
+import { UrgencyIndex } from "./urgency-index.ts";
 
 const { default: BTree } = sortedBTree;
 
@@ -26,8 +26,9 @@ type Unopened = Pick<LineGroup, "request" | "split">;
 export class Queue {
   /** The first job of each line, with the rest of its line; or the bound of a group, with the group. */
   readonly #heads = new BTree<Candidate, Rest | Unopened>([], compare);
-  /** How many heads have each priority, in points. */
-  readonly #priorities = new Map<number, number>();
+  readonly #urgency = new UrgencyIndex();
+  /** No penalty puts a job before one that would preempt it once it has started. It waits here for that one's turn. */
+  readonly #deferred = new Map<JobRecord, (readonly [JobRecord, Rest | Unopened])[]>();
   /** The refused jobs, by what they asked for. */
   readonly #refused = new Map<string, JobRecord[]>();
   readonly #lagOf: (job: JobRecord) => number;
@@ -59,13 +60,20 @@ export class Queue {
     }
     this.#last = null;
     for (;;) {
-      const first = this.#findFirst();
+      const first = this.#heads.minKey();
       const rest = first === undefined ? undefined : this.#heads.get(first);
       if (first === undefined || rest === undefined) return null;
       this.#heads.delete(first);
-      this.#count(first.job, -1);
       const { job } = first;
+      this.#urgency.delete(job);
+      for (const head of this.#deferred.get(job) ?? []) this.#enter(...head);
+      this.#deferred.delete(job);
       if (this.#isRefused(job, rest)) continue;
+      const preemptor = this.#urgency.findMoreUrgent(job);
+      if (preemptor !== undefined) {
+        this.#deferred.getOrInsert(preemptor, []).push([job, rest]);
+        continue;
+      }
       if ("jobs" in rest) {
         this.#last = { job, rest };
         return job;
@@ -93,25 +101,6 @@ export class Queue {
     this.#last = null;
   }
 
-  /** No penalty puts a job behind one that it would preempt as soon as that has started. */
-  #findFirst(): Candidate | undefined {
-    let first = this.#heads.minKey();
-    const top = Math.max(...this.#priorities.keys());
-    if (first === undefined || priorityPoints(first.job.spec.priority) === top) return first;
-    for (const other of this.#heads.keys()) {
-      if (isLessUrgent(first.job, other.job)) first = other;
-      if (priorityPoints(first.job.spec.priority) === top) break;
-    }
-    return first;
-  }
-
-  #count({ spec }: JobRecord, change: number): void {
-    const points = priorityPoints(spec.priority);
-    const count = (this.#priorities.get(points) ?? 0) + change;
-    if (count === 0) this.#priorities.delete(points);
-    else this.#priorities.set(points, count);
-  }
-
   #isRefused(job: JobRecord, { request }: Rest | Unopened): boolean {
     return this.#refused.get(request)?.some((other) => hasNoLessToTake(other, job)) === true;
   }
@@ -127,7 +116,8 @@ export class Queue {
 
   #enter(job: JobRecord, rest: Rest | Unopened): void {
     if (this.#isRefused(job, rest)) return;
-    if (this.#heads.set({ job, standsSince: standsSince(job) + this.#lagOf(job) }, rest)) this.#count(job, 1);
+    this.#heads.set({ job, standsSince: standsSince(job) + this.#lagOf(job) }, rest);
+    this.#urgency.add(job);
   }
 }
 

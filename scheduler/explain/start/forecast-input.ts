@@ -1,14 +1,14 @@
 import type { PoolId } from "../../../model/ids.ts";
 import { thousandthsEach, WHOLE_GPU } from "../../../model/job/gpu-part.ts";
-import { priorityPoints, type JobRecord, type JobSummary } from "../../../model/job/job.ts";
+import { priorityPoints, type JobRecord, type JobSummary, isLive } from "../../../model/job/job.ts";
 import { ownerOf } from "../../../model/queueing/need.ts";
 import { standsSince } from "../../../model/queueing/queue-position.ts";
-import { isPreemptibleBy } from "../../../state/preemption.ts";
+import { isPreemptibleBy, isLessUrgent } from "../../../state/preemption.ts";
 import { backfillsFor } from "../../../state/protection.ts";
 import type { StateView } from "../../../state/state-view.ts";
 import type { Load } from "./forecast-sample.ts";
 import { listComponents } from "../../../model/job/components.ts";
-import { penaltiesAt } from "../../../state/queue-order.ts";
+import { penaltiesAt, lagsAt } from "../../../state/queue-order.ts";
 import { totalMs } from "../../../model/queueing/penalty.ts";
 
 /** A job whose run time is not certain. Times are in ms from now. */
@@ -46,7 +46,7 @@ export function forecastInputOf(view: StateView, job: JobRecord, now: number): F
   const { pool } = job.spec;
   if (view.cloud.plans.has(pool)) return null;
   const isOfPool = ({ spec }: JobSummary): boolean => spec.pool === pool;
-  const penaltyOf = penaltiesAt(view, now);
+  const [penaltyOf, lagOf] = [penaltiesAt(view, now), lagsAt(view, now)];
   const points = priorityPoints(job.spec.priority);
   // The numbers of jobs, in 1,024ths of a ms, decide a tie.
   const placeOf = (one: JobSummary): number =>
@@ -54,11 +54,13 @@ export function forecastInputOf(view: StateView, job: JobRecord, now: number): F
     standsSince(job) +
     job.queuedFrom -
     now +
-    totalMs(penaltyOf(one)) +
+    (isLive(one) && one.state.kind === "queued" ? lagOf(one) : totalMs(penaltyOf(one))) +
     (one.id - job.id) / 1_024;
   const place = placeOf(job);
   const mayGoFirst = (one: JobRecord): boolean =>
-    one.id !== job.id && isOfPool(one) && (ownerOf(one) === ownerOf(job) || placeOf(one) <= place);
+    one.id !== job.id &&
+    isOfPool(one) &&
+    (ownerOf(one) === ownerOf(job) || placeOf(one) <= place || isLessUrgent(job, one));
   // The job preempts the other ones as soon as that frees enough.
   const isInTheWay = (one: JobRecord): boolean =>
     isOfPool(one) && !backfillsFor(one, job) && !isPreemptibleBy(one, job);
@@ -91,7 +93,10 @@ export function forecastInputOf(view: StateView, job: JobRecord, now: number): F
     own: expected(job),
     freeGpus: running.reduce((free, one) => free - gpusOf(one), all),
     running: running.map(expected),
-    waiting: waiting.map(expected),
+    waiting: waiting.map((one) => ({
+      ...expected(one),
+      ...(isLessUrgent(job, one) && { standsSince: Math.min(placeOf(one), place - 1) }),
+    })),
     came,
     usedOfLimits: past.flatMap(({ state, used, spec }) =>
       state.kind === "succeeded" && used !== undefined ? used.runSeconds / (spec.maxRunSeconds ?? 1) : [],
