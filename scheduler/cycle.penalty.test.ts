@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { FairPool, ON_NOTICE } from "./cycle.fair-pool.fixture.ts";
 import { gpus, orderByArrival } from "./cycle.fixture.ts";
 import { describePenalty } from "./explain/penalty.ts";
-import type { JobId } from "../model/ids.ts";
+import { poolId, type JobId } from "../model/ids.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import { SIZE_PENALTY_MS, totalMs } from "../model/queueing/penalty.ts";
 import { STEP_MS } from "../model/queueing/queue-position.ts";
@@ -12,6 +12,7 @@ import { lagsAt, needIn, penaltiesAt } from "../state/queue-order.ts";
 import { recordsOf, restoreState } from "../state/records.ts";
 import { testSpec } from "../state/testing/cluster.fixture.ts";
 import { Visibility } from "../state/visibility.ts";
+import { withAlternatives } from "../model/job/alternatives.ts";
 
 const HOUR_MS = 3_600_000;
 
@@ -61,6 +62,17 @@ describe("the penalty", () => {
     const pool = new FairPool(1);
     const first = pool.runOn("dev1", "eve", 8, { priority: "high" });
     const urgent = pool.ask("ada", 8, { priority: 300, maxRunSeconds: 86_400 });
+    const small = pool.ask("bob", 1, { maxRunSeconds: 7_200 });
+    pool.finish(first);
+    pool.after(0);
+    expect([pool.where(urgent), pool.job(small).attempts]).toEqual(["dev1", 0]);
+  });
+
+  it("lets no job start that one with an alternative in its pool would preempt", () => {
+    const pool = new FairPool(1);
+    const first = pool.runOn("dev1", "eve", 8, { priority: "high" });
+    const spec = testSpec(gpus(8, { priority: 300, maxRunSeconds: 86_400 }));
+    const urgent = pool.submit(withAlternatives({ ...spec, pool: poolId("other") }, [spec]));
     const small = pool.ask("bob", 1, { maxRunSeconds: 7_200 });
     pool.finish(first);
     pool.after(0);

@@ -2,7 +2,7 @@ import sortedBTree from "sorted-btree";
 import { priorityPoints, type JobRecord } from "../../model/job/job.ts";
 import { standsSince } from "../../model/queueing/queue-position.ts";
 import type { LineGroup, QueueBranch } from "../../state/indexes/order-index.ts";
-import { UrgencyIndex } from "./urgency-index.ts";
+import { Deferrals } from "./deferrals.ts";
 
 const { default: BTree } = sortedBTree;
 
@@ -26,9 +26,7 @@ type Unopened = Pick<LineGroup, "request" | "split">;
 export class Queue {
   /** The first job of each line, with the rest of its line; or the bound of a group, with the group. */
   readonly #heads = new BTree<Candidate, Rest | Unopened>([], compare);
-  readonly #urgency = new UrgencyIndex();
-  /** No penalty puts a job before one that would preempt it once it has started. It waits here for that one's turn. */
-  readonly #deferred = new Map<JobRecord, (readonly [JobRecord, Rest | Unopened])[]>();
+  readonly #deferrals = new Deferrals<Rest | Unopened>();
   /** The refused jobs, by what they asked for. */
   readonly #refused = new Map<string, JobRecord[]>();
   readonly #lagOf: (job: JobRecord) => number;
@@ -60,20 +58,14 @@ export class Queue {
     }
     this.#last = null;
     for (;;) {
+      for (const [job, rest] of this.#deferrals.release()) this.#enter(job, rest);
       const first = this.#heads.minKey();
       const rest = first === undefined ? undefined : this.#heads.get(first);
       if (first === undefined || rest === undefined) return null;
       this.#heads.delete(first);
       const { job } = first;
-      this.#urgency.delete(job);
-      for (const head of this.#deferred.get(job) ?? []) this.#enter(...head);
-      this.#deferred.delete(job);
-      if (this.#isRefused(job, rest)) continue;
-      const preemptor = this.#urgency.findMoreUrgent(job);
-      if (preemptor !== undefined) {
-        this.#deferred.getOrInsert(preemptor, []).push([job, rest]);
-        continue;
-      }
+      this.#deferrals.delete(job);
+      if (this.#isRefused(job, rest) || this.#deferrals.defer(job, rest)) continue;
       if ("jobs" in rest) {
         this.#last = { job, rest };
         return job;
@@ -117,7 +109,7 @@ export class Queue {
   #enter(job: JobRecord, rest: Rest | Unopened): void {
     if (this.#isRefused(job, rest)) return;
     this.#heads.set({ job, standsSince: standsSince(job) + this.#lagOf(job) }, rest);
-    this.#urgency.add(job);
+    this.#deferrals.add(job);
   }
 }
 
