@@ -2,6 +2,7 @@ import sortedBTree from "sorted-btree";
 import { isSidecar } from "../../model/job/components.ts";
 import { isLive, type JobSummary } from "../../model/job/job.ts";
 import { gpusNeeded } from "../../model/queueing/need.ts";
+import { memoize } from "../../model/memoize.ts";
 
 const { default: BTree } = sortedBTree;
 
@@ -76,9 +77,10 @@ class Runs {
   }
 }
 
-function keysOf({ spec, submittedBy }: Job): readonly [ofSize: string, ofUser: string] {
-  return [`${gpusNeeded(spec)} ${submittedBy}`, `any ${submittedBy}`];
-}
+const keysOf = memoize(({ spec, submittedBy }: Job): readonly [ofSize: string, ofUser: string] => [
+  `${gpusNeeded(spec)} ${submittedBy}`,
+  `any ${submittedBy}`,
+]);
 
 /** Null for a job that has not ended, or whose ranks never started. */
 function runOf(job: JobSummary): Run | null {
