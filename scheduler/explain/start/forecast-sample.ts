@@ -8,14 +8,16 @@ export interface Load {
   readonly standsSince: number;
 }
 
+type Order = "standsSince" | "runMs";
+
 /** One way in which things may go. */
 export interface ForecastSample {
   /** Those that no job holds now. */
   readonly freeGpus: number;
   readonly running: readonly Pick<Load, "gpus" | "runMs">[];
   readonly waiting: readonly Load[];
-  /** Asked whenever a job ends: whether jobs that fit now pass those that do not. */
-  readonly backfills: () => boolean;
+  /** Asked whenever a job ends: which of the jobs that fit pass one that does not. On its reservation only short ones do. */
+  readonly backfills: () => Order | null;
   /** In the order in which they come. */
   readonly coming: Iterator<{ readonly at: number; readonly load: Load }, void>;
 }
@@ -39,10 +41,11 @@ export function startIn(course: ForecastSample, own: Load): number {
     freeGpus += end.value;
     for (; next.done !== true && next.value.at <= Math.min(now, own.standsSince); next = coming.next())
       queue.add(next.value.load);
-    const mayPass = backfills();
+    const passing = backfills();
     for (;;) {
-      const first = queue.first(mayPass ? freeGpus : Infinity);
-      if (first === undefined || first.gpus > freeGpus) break;
+      const head = queue.first("standsSince", Infinity);
+      const first = (head?.gpus ?? 0) <= freeGpus ? head : passing && queue.first(passing, freeGpus);
+      if (!first) break;
       if (first === own) return now;
       queue.remove(first);
       freeGpus -= first.gpus;
@@ -54,24 +57,34 @@ export function startIn(course: ForecastSample, own: Load): number {
 
 /** The waiting jobs, by their number of GPUs. */
 class Waiting {
-  readonly #sizes = new Map<number, Heap<Load>>();
+  readonly #sizes = new Map<number, Readonly<Record<Order, Heap<Load>>>>();
+  readonly #gone = new Set<Load>();
 
   add(load: Load): void {
-    this.#sizes.getOrInsertComputed(load.gpus, () => new Heap()).add(load.standsSince, load);
+    const size = this.#sizes.getOrInsertComputed(load.gpus, () => ({
+      standsSince: new Heap(),
+      runMs: new Heap(),
+    }));
+    size.standsSince.add(load.standsSince, load);
+    size.runMs.add(load.runMs, load);
   }
 
-  /** Only for the first of its size. */
-  remove({ gpus }: Load): void {
-    this.#sizes.get(gpus)?.removeFirst();
+  remove(load: Load): void {
+    this.#gone.add(load);
   }
 
   /** The first in the order among those with at most so many GPUs. */
-  first(gpusMax: number): Load | undefined {
+  first(order: Order, gpusMax: number): Load | undefined {
     let first: Load | undefined;
     for (const [gpus, size] of this.#sizes) {
-      const load = gpus > gpusMax ? undefined : size.first?.value;
-      if (load !== undefined && load.standsSince < (first?.standsSince ?? Infinity)) first = load;
+      const load = gpus > gpusMax ? undefined : this.#firstOf(size[order]);
+      if (load !== undefined && load[order] < (first?.[order] ?? Infinity)) first = load;
     }
     return first;
+  }
+
+  #firstOf(heap: Heap<Load>): Load | undefined {
+    while (heap.first !== undefined && this.#gone.has(heap.first.value)) heap.removeFirst();
+    return heap.first?.value;
   }
 }

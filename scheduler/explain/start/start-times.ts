@@ -1,6 +1,6 @@
 import type { JobRecord } from "../../../model/job/job.ts";
 import type { StateView } from "../../../state/state-view.ts";
-import { startIn, type Load } from "./forecast-sample.ts";
+import { startIn, type Load, type ForecastSample } from "./forecast-sample.ts";
 import { forecastInputOf, type Expected, type ForecastInput } from "./forecast-input.ts";
 import { findPreemptionWindow } from "./preemption-window.ts";
 
@@ -88,13 +88,13 @@ function startOfCourse(
     const { gpus, standsSince } = job;
     return { gpus, standsSince, runMs: restOf(job, usedOfLimits, random) };
   };
-  const backfilling = random();
-  const course = {
+  const [backfilling, byLength] = [random(), random()];
+  const course: ForecastSample = {
     freeGpus,
     running: running.map(load),
     waiting: waiting.map(load),
     coming: coming.map((job) => ({ at: job.at, load: load(job) })),
-    backfills: (): boolean => random() < backfilling,
+    backfills: () => (random() >= backfilling ? null : random() < byLength ? "runMs" : "standsSince"),
   };
   return startIn(course, load(own));
 }
