@@ -55,7 +55,8 @@ export function run({ rawFile, flags }: BenchArguments): Promise<BenchResult> {
   place(raw, "10k", new Cluster(5_000).submit(Array.from({ length: 10_000 }, (_, i) => mixed(i))));
   place(raw, "50k", new Cluster(5_000).submit(Array.from({ length: 50_000 }, (_, i) => mixed(i))));
   // The widest gangs first: the others are packed, and would leave no capacity on some nodes.
-  const sets = [gangs(10, 5_000), gangs(9, 1_000), gangs(1_000, 3)];
+  const widest = gangs(10, 5_000).map((spec) => ({ ...spec, priority: "high" as const }));
+  const sets = [widest, gangs(9, 1_000), gangs(1_000, 3)];
   place(raw, "gangs", new Cluster(5_000, { gpus: 16 }).submit(sets.flat()));
   preempt(raw);
   explain(raw);
