@@ -22,7 +22,7 @@ const KINDS = {
   pools: /^pool\./,
 };
 
-const COLUMNS: readonly Column<MeshEvent>[] = [
+export const EVENT_COLUMNS: readonly Column<MeshEvent>[] = [
   { title: "Time", of: ({ atMs }) => ago(atMs) },
   { title: "User", of: ({ user }) => userLink(user) },
   { title: "Nodes", of: ({ nodes }) => nodeLinks(nodes), look: "name" },
@@ -61,7 +61,7 @@ export class EventsPage {
       ),
       shown.length === 0
         ? empty("No such events", "Try other words, or another kind.")
-        : table(COLUMNS, shown),
+        : table(EVENT_COLUMNS, shown),
       h(
         "p",
         { class: "quiet" },

@@ -1,6 +1,7 @@
 import { h, type ComponentChild } from "preact";
 import type { Gpu__Output as Gpu } from "../proto/gen/gpumesh/v1/Gpu.ts";
 import type { Node__Output as Node } from "../proto/gen/gpumesh/v1/Node.ts";
+import { describeGpuState } from "../model/text/gpu-state.ts";
 import { meter } from "./amounts.ts";
 import { Choice, titleBar } from "./choice.ts";
 import { stateMark } from "./job-table.ts";
@@ -73,7 +74,7 @@ function colourKey(
 }
 
 function nodeCard(node: Node, cells: readonly ComponentChild[]): ComponentChild {
-  const { name, pool, reason, slots } = node;
+  const { name, pool, slots, displayReason: reason = node.reason } = node;
   const used = node.exactSlotsUsed ?? node.slotsUsed;
   return h(
     "li",
@@ -98,13 +99,17 @@ function nodeCard(node: Node, cells: readonly ComponentChild[]): ComponentChild 
 
 function gpuCell(gpu: Gpu, { shares }: Node, by: Colouring, users: readonly string[]): ComponentChild {
   const holders = shares.filter(({ jobId }) => gpu.jobIds.includes(jobId));
-  const trouble = gpu.healthy ? gpu.withheld : "unhealthy";
-  const mark = trouble === "" ? "" : "!";
+  const state = describeGpuState(gpu);
+  const trouble = state === "healthy" ? "" : state;
+  const mark = trouble && (trouble === "unknown" ? "?" : "!");
   const { utilizationPercent, idleMs = 0 } = gpu.reading ?? {};
   const use = holders
     .map(({ jobId, label, name, user }) => `job ${label ?? jobId} ${name}${user ? ` of ${user}` : ""}`)
     .join(", ");
-  const lines = [`GPU ${gpu.index}, ${gpu.name}: ${trouble || use || "free"}`, ...gpu.reasons];
+  const lines = [
+    `GPU ${gpu.index}, ${gpu.name}: ${[trouble, use].filter(Boolean).join(", ") || "free"}`,
+    ...gpu.reasons,
+  ];
   const [holder] = holders;
   if (holder === undefined)
     return h("span", { class: `gpu ${trouble}`, role: "img", title: lines.join("\n") }, mark);

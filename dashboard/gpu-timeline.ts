@@ -42,7 +42,7 @@ export class GpuTimeline {
     return [
       titleBar(h("h2", null, "GPU timeline"), this.period.view("Period of the timeline")),
       allocations.length === 0
-        ? h("p", { class: "quiet" }, "No job held these GPUs in this period.")
+        ? !history.hasHiddenJobs && h("p", { class: "quiet" }, "No job held these GPUs in this period.")
         : h(
             "div",
             { class: "timeline" },
@@ -50,6 +50,7 @@ export class GpuTimeline {
             axis,
           ),
       marksKey(history),
+      history.hasHiddenJobs && h("p", { class: "quiet" }, "Jobs of other workspaces are not shown."),
       this.#nodes.length > NODES_MAX &&
         h(
           "p",

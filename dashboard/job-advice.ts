@@ -4,7 +4,6 @@ import type { JobChange__Output as Change } from "../proto/gen/gpumesh/v1/JobCha
 import type { NodeWait__Output as NodeWait } from "../proto/gen/gpumesh/v1/NodeWait.ts";
 import { toShortPath } from "../model/job/long-names.ts";
 import { actionButton, type Action } from "./actions.ts";
-import { empty } from "./controls.ts";
 import { jobAction } from "./job-actions.ts";
 import { linkTo, withLinks } from "./links.ts";
 import { tableSection, type Column } from "./table.ts";
@@ -29,8 +28,10 @@ export function adviceView({ changes, wait, starts }: Explanation, changed: () =
       losses && h("div", { class: "quiet" }, kind === "cancel" ? "cancels " : "preempts ", withLinks(losses));
     return h("li", { key: kind }, h("div", null, advice, cost), action && actionButton(action, changed));
   });
-  if (rows.length === 0 && wait === null) return empty("No advice", "The job waits for the reason above.");
   return [
+    rows.length === 0 &&
+      wait === null &&
+      h("p", { class: "quiet" }, "The line above says why the job waits."),
     starts &&
       h(
         "p",

@@ -2,10 +2,11 @@ import { h, type ComponentChild } from "preact";
 import type { CheckpointStatus__Output as Checkpoint } from "../proto/gen/gpumesh/v1/CheckpointStatus.ts";
 import type { Invocation__Output as Invocation } from "../proto/gen/gpumesh/v1/Invocation.ts";
 import type { Job__Output as Job } from "../proto/gen/gpumesh/v1/Job.ts";
-import { OPTIONAL_DIRECTORY } from "../model/job/describe-command.ts";
+import { findOptionalDirectory, OPTIONAL_DIRECTORY } from "../model/job/describe-command.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import { describeGoodput, measureLostWork } from "../model/metrics/goodput.ts";
 import { describeProperties } from "../model/text/properties.ts";
+import { describeTimeLimit } from "../model/text/time-limit.ts";
 import { ago } from "./amounts.ts";
 import { linksTo, linkTo, userLink } from "./links.ts";
 import { facts } from "./table.ts";
@@ -31,6 +32,7 @@ export function jobFacts(job: Job): ComponentChild {
     ["Priority", job.priority],
     ["Pool", linkTo("pool", job.pool)],
     ["GPUs", requestedGpus(job) || job.gpus || ""],
+    ["Time limit", describeTimeLimit(job)],
     ["From pool", describeProperties((JSON.parse(job.specJson) as JobSpec).fromPool)],
     ["Nodes", nodeLinks([...nodes])],
     ["Submitted", ago(job.submittedAtMs)],
@@ -98,7 +100,7 @@ function codeFacts({
         git.dirty && " with uncommitted changes",
       ],
     ],
-    ["Directory", onCopy ? "uploaded copy" : (OPTIONAL_DIRECTORY.exec(command)?.[1] ?? workingDirectory)],
+    ["Directory", onCopy ? "uploaded copy" : (findOptionalDirectory(command) ?? workingDirectory)],
     ["Environment", pythonEnvironment?.prefix ?? image],
     ["Inputs from", inputsFrom.length === 0 ? "" : linksTo("job", inputsFrom)],
   ];

@@ -102,7 +102,7 @@ export class JobPage {
           { tabIndex: -1 },
           h("span", { class: "quiet" }, jobNumber(job)),
           ` ${job.name} `,
-          stateMark({ state: job.pause ? "paused" : job.state }),
+          stateMark(job),
         ),
         h(
           "div",

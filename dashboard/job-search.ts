@@ -32,13 +32,20 @@ export class JobSearch {
   async read(request: SearchJobsRequest): Promise<void> {
     const page = Math.max(1, Number.parseInt(param("page"), 10) || 1);
     const [limit, states] = [this.#limit, FILTERS.get(param("state"))];
-    this.#reply = await call<Reply>("SearchJobs", { ...request, states, limit, offset: (page - 1) * limit });
+    const offset = (page - 1) * limit;
+    this.#reply = await call<Reply>("SearchJobs", {
+      ...request,
+      states,
+      withFailedTasks: true,
+      limit,
+      offset,
+    });
     this.#page = page;
     if (page > 1 && this.#reply.jobs.length === 0) setParams({ page: "" });
   }
 
   stateFilter(): ComponentChild {
-    const counts = this.#reply?.jobsByState ?? {};
+    const { jobsByState: counts = {}, partlyFailed = 0 } = this.#reply ?? {};
     const buttons = [["", Object.keys(counts)] as const, ...FILTERS].map(([state, states]) =>
       h(
         "button",
@@ -47,7 +54,7 @@ export class JobSearch {
         h(
           "b",
           null,
-          states.reduce((sum, each) => sum + (counts[each] ?? 0), 0),
+          states.reduce((sum, each) => sum + (counts[each] ?? 0), state === "failed" ? partlyFailed : 0),
         ),
       ),
     );

@@ -40,8 +40,11 @@ export const jobColumns: readonly Column<JobSummary>[] = [
   },
 ];
 
-export function stateMark({ state }: Pick<JobSummary, "state">): ComponentChild {
-  return h("span", { class: `state ${state}` }, state);
+export function stateMark({
+  state,
+  displayState: word = state,
+}: Pick<JobSummary, "state" | "displayState">): ComponentChild {
+  return h("span", { class: `state ${word}` }, word);
 }
 
 /** A few lines, which unfold. Folded, a failure begins with the program's own error. */

@@ -32,8 +32,8 @@ export class NodeSearch {
       this.#nodes = await readNodes();
       this.#staleAtMs = performance.now() + KEEP_MS_PER_NODE * this.#nodes.length;
     }
-    return this.#nodes.filter(({ name, pool, state, gpus }) =>
-      hasWords([name, pool, state, ...gpus.map((gpu) => gpu.name)].join(" "), query),
+    return this.#nodes.filter(({ name, pool, state, displayState, gpus }) =>
+      hasWords([name, pool, state, displayState, ...gpus.map((gpu) => gpu.name)].join(" "), query),
     );
   }
 }

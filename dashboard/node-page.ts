@@ -4,6 +4,9 @@ import type { HeldShare__Output as HeldShare } from "../proto/gen/gpumesh/v1/Hel
 import type { Interface__Output as Interface } from "../proto/gen/gpumesh/v1/Interface.ts";
 import type { ListNodesReply__Output as NodePageReply } from "../proto/gen/gpumesh/v1/ListNodesReply.ts";
 import type { Node__Output as Node } from "../proto/gen/gpumesh/v1/Node.ts";
+import type { ListEventsReply__Output as EventList } from "../proto/gen/gpumesh/v1/ListEventsReply.ts";
+import { describeGpuState } from "../model/text/gpu-state.ts";
+import { EVENT_COLUMNS } from "./events-page.ts";
 import { actionButton, type Action } from "./actions.ts";
 import { call, Refusal } from "./calls.ts";
 import { loading } from "./controls.ts";
@@ -15,6 +18,8 @@ import { ago, meter } from "./amounts.ts";
 import { GpuTimeline } from "./gpu-timeline.ts";
 import { titleBar } from "./choice.ts";
 
+const EVENTS_MAX = 20;
+
 /** One machine: its GPUs and how they are linked, its jobs, and what users have said about it. */
 export class NodePage {
   readonly title: string;
@@ -22,6 +27,7 @@ export class NodePage {
   readonly #changed: () => void;
   readonly #timeline: GpuTimeline;
   #node: Node | null = null;
+  #events: EventList["events"] = [];
 
   constructor(name: string, changed: () => void) {
     this.title = name;
@@ -32,11 +38,14 @@ export class NodePage {
 
   async readOn(): Promise<void> {
     const { nodes } = await call<NodePageReply>("ListNodes", { name: this.#name });
-    const node = nodes.find(({ name }) => name === this.#name);
-    if (node === undefined)
-      throw new Refusal({ code: "not_found", message: `there is no node ${this.#name}` });
+    const node = nodes.find(({ name }) => name === this.#name) ?? null;
     this.#node = node;
-    await this.#timeline.readOn([node]);
+    if (node === null) throw new Refusal({ code: "not_found", message: `there is no node ${this.#name}` });
+    const [{ events }] = await Promise.all([
+      call<EventList>("ListEvents", { node: node.name, kind: "node.", limit: EVENTS_MAX }),
+      this.#timeline.readOn([node]),
+    ]);
+    this.#events = events.toReversed();
   }
 
   view(): ComponentChild {
@@ -49,14 +58,14 @@ export class NodePage {
         h("h1", { tabIndex: -1 }, node.name, " ", stateMark(node)),
         actionButton(node.drain === null ? drain(node) : resume(node), this.#changed),
       ),
-      h("p", { class: "lead" }, withLinks(node.reason || useOf(node))),
+      h("p", { class: "lead" }, withLinks((node.displayReason ?? node.reason) || useOf(node))),
       factsView(node),
       filledSection("GPUs", gpuColumns(node), node.gpus),
       this.#timeline.view(),
       filledSection("Jobs", jobColumns, node.shares),
       tableSection("RDMA ports", rdmaColumns, node.rdmaPorts),
       filledSection("Network", networkColumns, node.interfaces),
-      filledSection("Events", eventColumns, eventsOf(node)),
+      filledSection("Events", eventColumns, this.#events),
     );
   }
 }
@@ -94,7 +103,7 @@ function resume({ name }: Node): Action {
 }
 
 function factsView(node: Node): ComponentChild {
-  const { memoryMib, memoryForJobsMib, memoryUsedMib, raftRole, leader, silentMs } = node;
+  const { memoryMib, memoryForJobsMib, memoryUsedMib, raftRole, leader, silentMs, drain, cleared } = node;
   return facts([
     ["Pool", linkTo("pool", node.pool)],
     ["Address", node.address],
@@ -105,6 +114,8 @@ function factsView(node: Node): ComponentChild {
     ["Role", leader ? "leader" : raftRole],
     ["Machine", node.spot ? "spot" : "dedicated"],
     ["Last heard", silentMs < 1_000 ? "" : `${span(silentMs)} ago`],
+    ["Drained", drain && [ago(drain.sinceMs), ` by ${drain.by}`, drain.reason && `: ${drain.reason}`]],
+    ["Cleared", cleared && [ago(cleared.atMs), ` by ${cleared.by}: ${cleared.reason}`]],
     ["Labels", node.labels.join(", ")],
     ["GPU driver", node.driver],
     ["gpumesh", node.version],
@@ -159,8 +170,9 @@ function gpuMemory({ memoryMib, reading }: Gpu): ComponentChild {
   return meter(used, memoryMib, `${(used / 1_024).toFixed(1)} of ${memory(memoryMib)}`);
 }
 
-function healthOf({ healthy, withheld, reasons, sickSinceMs, reading }: Gpu): ComponentChild {
-  const state = healthy ? withheld || "healthy" : "unhealthy";
+function healthOf(gpu: Gpu): ComponentChild {
+  const { reasons, sickSinceMs, reading } = gpu;
+  const state = describeGpuState(gpu);
   const since = sickSinceMs === 0 ? "" : `since ${time(sickSinceMs)}: `;
   return [stateMark({ state }), since, [...reasons, ...(reading?.slowdowns ?? [])].join("; ")];
 }
@@ -196,34 +208,4 @@ const networkColumns: readonly Column<Interface>[] = [
   { title: "State", of: ({ up }) => stateMark({ state: up ? "up" : "down" }) },
 ];
 
-interface Event {
-  readonly atMs: number;
-  readonly what: string;
-  readonly by: string;
-  readonly reason: string;
-}
-
-const eventColumns: readonly Column<Event>[] = [
-  { title: "Time", of: ({ atMs }) => ago(atMs) },
-  { title: "Event", of: ({ what }) => what },
-  { title: "By", of: ({ by }) => by },
-  { title: "Reason", of: ({ reason }) => reason, look: "reason" },
-];
-
-/** What is known of the node's past, the newest first. */
-function eventsOf({ state, sinceMs, drain, reservation, cleared }: Node): readonly Event[] {
-  const events = [
-    { atMs: sinceMs, what: `became ${state}`, by: "", reason: "" },
-    drain !== null && { ...drain, atMs: drain.sinceMs, what: "drained" },
-    reservation !== null && {
-      ...reservation,
-      atMs: reservation.fromMs,
-      what: `reserved for ${reservation.forWhom.join(", ")} until ${time(reservation.untilMs)}`,
-    },
-    cleared !== null && { ...cleared, what: "checked" },
-  ];
-  return events
-    .filter((event) => event !== false)
-    .filter(({ atMs }) => atMs > 0)
-    .toSorted((a, b) => b.atMs - a.atMs);
-}
+const eventColumns = EVENT_COLUMNS.filter(({ title }) => title !== "User" && title !== "Nodes");

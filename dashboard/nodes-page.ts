@@ -107,7 +107,11 @@ export const nodeColumns: readonly Column<Node>[] = [
     of: ({ shares }) => [...new Set(shares.flatMap(({ user }) => user || []))].toSorted().join(", "),
     look: "name",
   },
-  { title: "State", of: (node) => [stateMark(node), withLinks(node.reason)], look: "name" },
+  {
+    title: "State",
+    of: (node) => [stateMark(node), withLinks(node.displayReason ?? node.reason)],
+    look: "name",
+  },
 ];
 
 function sorted(nodesByName: readonly Node[], sort: string): readonly Node[] {

@@ -19,6 +19,7 @@ import { Chart } from "./chart.ts";
 import { titleBar, type Period } from "./choice.ts";
 import { GpuMap } from "./gpu-map.ts";
 import { GpuTimeline } from "./gpu-timeline.ts";
+import { describePrice, describePrices } from "../model/text/prices.ts";
 import { describeExemptJobs, describeResumableShare } from "../model/text/busy-gpus.ts";
 
 /** A pool: its nodes, and the machines that the mesh makes for it. */
@@ -46,7 +47,10 @@ export class PoolPage {
     const name = this.#name;
     const [{ pools }, nodes] = await Promise.all([call<PoolList>("ListPools"), readNodes(name)]);
     const pool = pools.find((each) => each.name === name);
-    if (pool === undefined) throw new Refusal({ code: "not_found", message: `there is no pool ${name}` });
+    if (pool === undefined) {
+      this.#pool = null;
+      throw new Refusal({ code: "not_found", message: `there is no pool ${name}` });
+    }
     const { sinceMs } = this.#timeline.period;
     [this.#scalingPlan, this.#history] = await Promise.all([
       pool.plan && call<ScalingPlan>("PlanPool", { pool: name }),
@@ -81,11 +85,6 @@ export class PoolPage {
 
 export function gpusAllocated({ gpus, gpusUsed }: Pool): ComponentChild {
   return gpus === 0 || gpusUsed === undefined ? "" : meter(gpusUsed, gpus);
-}
-
-export function costNow({ plan, machines }: Pool): string {
-  const paid = machines.filter(({ state }) => state !== "asked").length;
-  return plan?.pricePerHour ? `${(plan.pricePerHour * paid).toFixed(2)} an hour` : "";
 }
 
 function historyView(
@@ -143,7 +142,6 @@ function resume({ name }: Pool): Action {
 
 function factsView(pool: Pool, scalingPlan: ScalingPlan | null): ComponentChild {
   const { plan } = pool;
-  const price = scalingPlan?.pricePerHour ?? plan?.pricePerHour ?? 0;
   const exempt = pool.preemption ? (pool.busyGpus?.exempt ?? []) : [];
   const minRunTime = span((pool.minRunSeconds ?? 0) * 1_000);
   const limits = (least = 0, most = 0): string => (most === 0 ? "" : `${least} to ${most}`);
@@ -163,8 +161,8 @@ function factsView(pool: Pool, scalingPlan: ScalingPlan | null): ComponentChild 
     ["Size", plan?.size ?? ""],
     ["Dedicated", limits(plan?.dedicatedLeast, plan?.dedicatedMost)],
     ["Spot", limits(plan?.spotLeast, plan?.spotMost)],
-    ["Price of a machine", price === 0 ? "" : `${price.toFixed(2)} an hour`],
-    ["Cost now", costNow(pool)],
+    ["Price of a machine", describePrices(plan ?? {})],
+    ["Cost now", describePrice(pool.costPerHour)],
     ["Jobs that get no machine", scalingPlan?.unserved.length ? linksTo("job", scalingPlan.unserved) : ""],
   ]);
 }

@@ -1,10 +1,11 @@
 import { h, type ComponentChild } from "preact";
 import type { ListPoolsReply__Output as ListPoolsReply } from "../proto/gen/gpumesh/v1/ListPoolsReply.ts";
 import type { Pool__Output as Pool } from "../proto/gen/gpumesh/v1/Pool.ts";
+import { describePrice } from "../model/text/prices.ts";
 import { call } from "./calls.ts";
 import { loading } from "./controls.ts";
 import { linkTo, withLinks } from "./links.ts";
-import { costNow, gpusAllocated } from "./pool-page.ts";
+import { gpusAllocated } from "./pool-page.ts";
 import { table, type Column } from "./table.ts";
 
 export class PoolsPage {
@@ -25,7 +26,7 @@ const columns: readonly Column<Pool>[] = [
   { title: "Pool", of: ({ name }) => linkTo("pool", name) },
   { title: "Nodes ready", of: ({ ready, nodes }) => `${ready} of ${nodes}`, look: "numeric" },
   { title: "GPUs allocated", of: gpusAllocated, look: "numeric" },
-  { title: "Cost", of: costNow, look: "numeric" },
+  { title: "Cost", of: ({ costPerHour }) => describePrice(costPerHour), look: "numeric" },
   { title: "Machines", of: (pool) => withLinks(pool.trouble || scalingOf(pool)), look: "reason" },
 ];
 

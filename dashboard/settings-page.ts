@@ -4,6 +4,7 @@ import type { Mesh__Output as Mesh } from "../proto/gen/gpumesh/v1/Mesh.ts";
 import type { Node__Output as Node } from "../proto/gen/gpumesh/v1/Node.ts";
 import type { Quota__Output as Quota } from "../proto/gen/gpumesh/v1/Quota.ts";
 import type { Voter__Output as Voter } from "../proto/gen/gpumesh/v1/Voter.ts";
+import { describeTolerance } from "../model/text/voter-tolerance.ts";
 import { meter } from "./amounts.ts";
 import { call } from "./calls.ts";
 import { loading } from "./controls.ts";
@@ -42,7 +43,8 @@ export class SettingsPage {
       "div",
       null,
       h("h1", { tabIndex: -1 }, this.title),
-      h("p", { class: "lead" }, doing || leadOf(members)),
+      h("p", { class: "lead" }, describeTolerance(this.#voters)),
+      doing !== "" && h("p", null, doing),
       facts([
         ["Mesh", id],
         ["Your role", workspace === "" ? role : `${role} in ${workspace}`],
@@ -77,14 +79,6 @@ export class SettingsPage {
       tableSection("Versions", versionColumns, versions),
     );
   }
-}
-
-function leadOf(members: readonly Voter[]): string {
-  const voters = members.filter(({ role }) => role === "voter").length;
-  const spare = Math.ceil(voters / 2) - 1;
-  return spare === 0
-    ? "No voter may fail: the mesh needs more machines."
-    : `The mesh has ${voters} voters, and tolerates ${spare} voter failure${spare === 1 ? "" : "s"}.`;
 }
 
 const quotaColumns: readonly Column<Quota>[] = [

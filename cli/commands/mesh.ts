@@ -11,6 +11,7 @@ import { table } from "../output/table.ts";
 import { instant, span } from "../output/times.ts";
 import { spanOf } from "./time-flags.ts";
 import { durationSeconds } from "../../model/text/duration.ts";
+import { describeTolerance } from "../../model/text/voter-tolerance.ts";
 import { addStorageCommand } from "./storage.ts";
 
 /** `gpumesh mesh voters|promote|demote|unpin|transfer-leader|set|storage|rotate-ca|find|upgrade|backup|backup-schedule|restore|recover|record` */
@@ -79,6 +80,7 @@ function row(voter: Voters["members"][number]): readonly string[] {
 function remarks(voters: Voters): readonly string[] {
   const { doing, wanted, leftBehind, recoveredAtMs } = voters;
   return [
+    ...[describeTolerance(voters)].filter(Boolean),
     ...(doing === "" ? [] : [`${doing}; the voters will be ${wanted.join(", ")}`]),
     ...(leftBehind.length === 0
       ? []

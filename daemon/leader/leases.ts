@@ -1,3 +1,4 @@
+import { formatInstant } from "../../model/text/instant.ts";
 import type { Logger } from "../../runtime/logger.ts";
 import type { NodeId, Session } from "../../model/ids.ts";
 import type { NodeRecord } from "../../model/node/node.ts";
@@ -223,8 +224,9 @@ export class Leases {
       await store.readBarrier();
       // During the round another leader may have led and acknowledged renewals.
       if (this.#timer === null) return;
-      const seconds = ((SILENCE_MS + KILL_MS) / 1_000).toFixed(1);
-      const reason = `no heartbeat for ${seconds} s`;
+      // The reason is stored and shown for as long as the node is lost, so it has an instant and no duration.
+      const heardAt = this.#options.now() - Math.max(this.silentMs(node), SILENCE_MS + KILL_MS);
+      const reason = `no heartbeat since ${formatInstant(heardAt)}`;
       log(`node ${node} is lost: ${reason}`, "warn");
       await store.propose({ kind: "expireNode", at: this.#options.now(), node, session, reason });
     } catch (error) {

@@ -36,6 +36,16 @@ export function answers(progress: MemberProgress | undefined): boolean {
   return silentMs !== null && silentMs <= ANSWERS_WITHIN_MS;
 }
 
+/** How many of the voters that are up may fail before a majority is gone, in a joint change of either set. */
+export function countToleratedFailures(
+  { voters, outgoing }: Members,
+  isUp: (voter: number) => boolean,
+): number {
+  const sets = outgoing?.length ? [voters, outgoing] : [voters];
+  const spares = sets.map((set) => set.filter(isUp).length - (Math.floor(set.length / 2) + 1));
+  return Math.max(0, Math.min(...spares));
+}
+
 /** A match of 0 does not mean a short log, but a member that has not answered yet. */
 export function hasCaughtUp(progress: MemberProgress | undefined, lastIndex: number): boolean {
   const match = progress?.match ?? 0;

@@ -4,6 +4,11 @@ import type { PythonScript, Toolkit } from "./toolkit.ts";
 /** `run` puts this before a command that names no file, see `textStartingIn`. */
 export const OPTIONAL_DIRECTORY = /^cd ((?:'[^']*'|\\')+) 2>\/dev\/null; /;
 
+/** The directory of that prefix, without the shell's quotes; undefined for a command without it. */
+export function findOptionalDirectory(command: string): string | undefined {
+  return OPTIONAL_DIRECTORY.exec(command)?.[1]?.replaceAll(/'([^']*)'|\\(')/g, "$1$2");
+}
+
 export const SUMMARY_LENGTH_MAX = 500;
 
 /** The beginning of the command, for lists and searches. Voters keep it in memory for ended jobs too. */

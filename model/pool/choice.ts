@@ -96,6 +96,16 @@ export function recentTrouble({ trouble }: Pick<PoolPlan, "trouble">, now: numbe
   return trouble !== undefined && now < trouble.until + TROUBLE_REMEMBERED_MS ? trouble : undefined;
 }
 
+/** The sum of the machines' prices; undefined if one is not known, or if the pool has no price at all. */
+export function sumMachinePrices(
+  plan: PoolPlan,
+  machines: readonly Pick<Machine, "spot" | "choice">[],
+): number | undefined {
+  if (machines.length === 0) return machinePrice(plan, { spot: true }) === null ? undefined : 0;
+  const prices = machines.flatMap((machine) => machinePrice(plan, machine) ?? []);
+  return prices.length < machines.length ? undefined : prices.reduce((sum, price) => sum + price, 0);
+}
+
 /** Per hour; null if it is not known. */
 export function machinePrice(
   plan: PoolPlan | undefined,

@@ -22,6 +22,7 @@ export interface MeshPicture {
       readonly leader?: boolean;
     }[];
     readonly doing: string;
+    readonly toleratedFailures?: number;
   };
 }
 
@@ -110,10 +111,13 @@ function nodeFindings(node: Node): readonly Finding[] {
   }
 }
 
-function voterFindings({ members, doing }: MeshPicture["voters"]): readonly Finding[] {
+function voterFindings({
+  members,
+  doing,
+  toleratedFailures: spare = 0,
+}: MeshPicture["voters"]): readonly Finding[] {
   const voters = members.filter(({ role }) => role === "voter");
   const lost = voters.filter(({ state }) => state === "lost" || state === "unhealthy");
-  const spare = voters.length - lost.length - (Math.floor(voters.length / 2) + 1);
   if (lost.length > 0)
     return [
       {

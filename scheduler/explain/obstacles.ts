@@ -60,6 +60,6 @@ function describeObstacle(
   const isAll = sample.length === count;
   const [reason, ...others] = isAll ? new Set(sample.map((node) => filter.explain(node, job, view))) : [];
   if (reason !== undefined && others.length === 0) return reason;
-  const isInUse = filter === shape && sample.every(({ holders }) => holders.length > 0);
-  return isInUse ? `${cause}, ${describeUse(sample, isAll, view)}` : cause;
+  const use = filter === shape ? describeUse(sample, job.spec, isAll, view) : "";
+  return use === "" ? cause : `${cause}, ${use}`;
 }

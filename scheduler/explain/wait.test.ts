@@ -100,6 +100,18 @@ describe("a queued job", () => {
     ]);
   });
 
+  it("names only the jobs that hold GPUs, if the nodes lack GPUs", () => {
+    const c = cluster("dev1", "dev2");
+    for (const gpus of [0, 8])
+      for (const node of ["dev1", "dev2"])
+        c.run(c.submit({ shape: { kind: "share", gpus, slots: 1 } }), node);
+    expect(
+      explain(c, eight)
+        .summary.match(/job \d/g)
+        ?.toSorted(),
+    ).toEqual(["job 3", "job 4"]);
+  });
+
   it("begins with the node that is nearest to fitting, and says when its holder has to end", () => {
     const c = cluster("dev1", "dev2");
     c.run(c.submit({ shape: { kind: "share", gpus: 6, slots: 1 } }), "dev1");

@@ -3,18 +3,18 @@ import { toShortPath } from "../../../model/job/long-names.ts";
 import { FRAMEWORK_LAUNCHERS } from "../../../model/job/toolkit.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
 import { describeProperties } from "../../../model/text/properties.ts";
-import { span } from "../../../model/text/span.ts";
+import { describeTimeLimit } from "../../../model/text/time-limit.ts";
 import type { Job } from "../../client/client.ts";
 
 const readSpec = ({ specJson }: Job): Partial<JobSpec> => JSON.parse(specJson || "{}") as Partial<JobSpec>;
 
 /** The rows of `job show` on the job's resources. */
 export function requestFacts(job: Job): Readonly<Record<string, string>> {
-  const { shape, maxRunSeconds, fromPool } = readSpec(job);
+  const { shape, fromPool } = readSpec(job);
   const whole = shape?.kind === "wholeNode" && job.components.length === 0 ? ", on whole nodes" : "";
   return {
     GPUs: job.gpus ? `${job.gpus}${whole}` : "",
-    "time limit": maxRunSeconds === undefined ? "" : span(maxRunSeconds * 1_000),
+    "time limit": describeTimeLimit(job),
     "from pool": describeDefaults(fromPool),
   };
 }

@@ -38,7 +38,7 @@ export function summaryTable(jobs: readonly JobSummary__Output[], width: number)
     jobName(job),
     cutLines(job.name, commandWidth),
     job.user,
-    job.state,
+    job.displayState ?? job.state,
     String(job.gpus ?? (job.kind === "job" && job.state === "queued" ? "all" : "")),
     job.elapsedMs === 0 ? "" : span(job.elapsedMs),
     cutLines(visible(job.command ?? ""), commandWidth),

@@ -129,6 +129,7 @@ async function summarizeJobs(
     states: [...states],
     limit: Math.min(limit, ROWS_MAX),
     arrayId: array,
+    withFailedTasks: true,
     filter,
   });
   // A leader of the last release ignores patterns.

@@ -1,5 +1,6 @@
 import { formatIndexes, indexSet } from "../../../model/index-set.ts";
 import { describeReservation } from "../../../model/node/reservation.ts";
+import { describeGpuState } from "../../../model/text/gpu-state.ts";
 import type { Gpu, HeldShare, Leftovers, Node } from "../../client/client.ts";
 import { formatBytes } from "../../../runtime/byte-size.ts";
 import { facts, table } from "../../output/table.ts";
@@ -79,10 +80,19 @@ function describeLeftovers(leftovers: Leftovers | null): string {
   );
 }
 
-/** `node gpu-12 is lost since 2026-05-01T12:00:00Z: no renewal for 8.6 s`, safe for a terminal. */
-function describeStanding(node: Node): string {
-  const why = node.reason === "" ? "" : `: ${node.reason}`;
-  return visible(`node ${node.name} is ${node.state} since ${instant(node.sinceMs)}${why}`);
+/** `node gpu-12 is drained since 2026-05-01T12:00:00Z: drained by ada`, safe for a terminal. */
+function describeStanding({
+  name,
+  state,
+  displayState,
+  reason,
+  displayReason = reason,
+  sinceMs,
+}: Node): string {
+  // The mesh records since when a node takes jobs, but not when it became idle or busy.
+  const since = state === "idle" || state === "busy" ? ", and ready since" : " since";
+  const why = displayReason === "" ? "" : `: ${displayReason}`;
+  return visible(`node ${name} is ${displayState ?? state}${since} ${instant(sinceMs)}${why}`);
 }
 
 export function gpusUsed(node: Node): string {
@@ -125,7 +135,7 @@ function shareRow(share: HeldShare, { drain }: Node): readonly string[] {
   return [
     share.label ?? String(share.jobId),
     share.name,
-    share.state,
+    share.displayState ?? share.state,
     String(share.attempt),
     describeGpus(share.gpus, share.gpuPart),
     share.slots === 0 ? "" : String(share.exactSlots ?? share.slots),
@@ -156,13 +166,15 @@ const GPU_TITLES = ["GPU", "TYPE", "MEMORY", "NEAREST", "STATE", "UUID"];
 function gpuRow(gpu: Gpu, shares: readonly HeldShare[]): readonly string[] {
   const jobIds = gpu.jobIds.map((id) => shares.find(({ jobId }) => jobId === id)?.label ?? id);
   const use = jobIds.length === 0 ? "free" : `${jobIds.length === 1 ? "job" : "jobs"} ${jobIds.join(", ")}`;
-  const fault = gpu.healthy ? gpu.withheld : `unhealthy since ${instant(gpu.sickSinceMs)}`;
+  const state = describeGpuState(gpu);
+  const fault = state === "unhealthy" ? `unhealthy since ${instant(gpu.sickSinceMs)}` : state;
+  const details = [...(state === "unknown" && jobIds.length > 0 ? [use] : []), ...gpu.reasons].join("; ");
   return [
     String(gpu.index),
     gpu.name,
     gpu.memoryMib === 0 ? "" : `${gpu.memoryMib} MiB`,
     formatIndexes(indexSet(gpu.nearest)),
-    fault === "" ? [use, ...gpu.reasons].join("; ") : `${fault}: ${gpu.reasons.join("; ")}`,
+    state === "healthy" ? [use, ...gpu.reasons].join("; ") : `${fault}${details && ": "}${details}`,
     gpu.uuid,
   ];
 }

@@ -31,6 +31,7 @@ export function addNodeHistoryCommand(group: Command, bind: Bind): void {
         if (!known.includes(node)) throw new CliError(unknownName("node", node, known), EXIT.failed);
       }
       if (history.fromMs > sinceMs) note(cli, `the history reaches back only to ${instant(history.fromMs)}`);
+      if (history.hasHiddenJobs) note(cli, "jobs of other workspaces are not shown");
       await present(cli, options, history, () =>
         table(["GPUS", "JOB", "NAME", "USER", "FROM", "UNTIL"], rows),
       );

@@ -24,11 +24,14 @@ const share = {
 };
 const drain = { sinceMs: NOON, by: "ada", reason: "new fan", deadlineMs: 0, waitingJobs: [] };
 
-it("gpumesh node list says for whom a node is reserved", async () => {
-  const reservation = { forWhom: ["bob"], fromMs: NOON, untilMs: NOON + 3_600_000, by: "ada", reason: "" };
-  await bench.serve({ ListNodes: (_, reply) => reply(null, { nodes: [node({ reservation })] }) });
+it("gpumesh node list has the daemon's words for a state, or else the state itself", async () => {
+  const nodes = [
+    node({ state: "idle", displayState: "reserved", displayReason: "reserved for bob" }),
+    node({ name: "b", state: "draining", reason: "drained by ada" }),
+  ];
+  await bench.serve({ ListNodes: (_, reply) => reply(null, { nodes }) });
   expect((await gpumesh("node", "list")).stdout).toMatch(
-    / {2}reserved from \S+ until 2026-05-01T13:00:00Z for bob\n$/,
+    /^a +reserved .* reserved for bob\nb +draining .* drained by ada\n/m,
   );
 });
 

@@ -4,7 +4,7 @@ import type { Node } from "../../client/client.ts";
 import { present, withMesh, type Bind } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { fitted, table } from "../../output/table.ts";
-import { describeNode, gpusUsed, memoryUsed, reservationOf, roleOf } from "./describe-node.ts";
+import { describeNode, gpusUsed, memoryUsed, roleOf } from "./describe-node.ts";
 import { addConfirmDeadCommand } from "./confirm-dead.ts";
 import { addDrainCommands } from "./drain.ts";
 import { addNodeExecCommand } from "../job/exec.ts";
@@ -69,7 +69,7 @@ export function nodeTable(nodes: readonly Node[], width: number): string {
 function row(node: Node): readonly string[] {
   return [
     node.name,
-    node.state,
+    node.displayState ?? node.state,
     gpusUsed(node),
     `${node.exactSlotsUsed ?? node.slotsUsed}/${node.slots}`,
     memoryUsed(node),
@@ -77,6 +77,6 @@ function row(node: Node): readonly string[] {
     node.address,
     roleOf(node),
     node.version,
-    node.reason === "" && node.reservation !== null ? `reserved ${reservationOf(node)}` : node.reason,
+    node.displayReason ?? node.reason,
   ];
 }

@@ -6,6 +6,7 @@ import type { Pool__Output } from "../../../proto/gen/gpumesh/v1/Pool.ts";
 import type { PoolPlan } from "../../../proto/gen/gpumesh/v1/PoolPlan.ts";
 import { defined, given } from "../../../model/defined.ts";
 import type { JobDefaults } from "../../../model/pool/pool-rules.ts";
+import { describePrice, describePrices } from "../../../model/text/prices.ts";
 import { describeProperties } from "../../../model/text/properties.ts";
 import type { Mesh } from "../../client/client.ts";
 import { note, present, withMesh, type Bind, type Cli, type GlobalOptions } from "../../cli.ts";
@@ -187,7 +188,8 @@ function describePool(pool: Pool__Output): string {
   const settings = Object.entries({ defaults, limits, preemption }).filter(([, text]) => text !== "");
   const rules = [...settings, ...listBusyGpus(pool)];
   if (plan === null) return facts([["pool", pool.name], ["nodes", own], ...rules]);
-  const price = describePrices(plan);
+  const withPrices = (text: string, machine: Parameters<typeof describePrices>[0]): string =>
+    [text, describePrices(machine)].filter(Boolean).join(", ");
   const choices = (plan.choices?.list ?? []).map((choice, nth) => {
     const has = count(
       machines.filter((one) => one.choice === choice.name && one.state !== "unwanted").length,
@@ -195,7 +197,7 @@ function describePool(pool: Pool__Output): string {
     );
     return [
       `choice ${nth + 1}`,
-      `${choice.name}${describePrices(choice)}: ${has}${choice.trouble && "; "}${choice.trouble}`,
+      `${withPrices(choice.name ?? "", choice)}: ${has}${choice.trouble && "; "}${choice.trouble}`,
     ] as const;
   });
   const { gpus = 0, gpuName = "" } = plan;
@@ -207,7 +209,11 @@ function describePool(pool: Pool__Output): string {
     ["pool", `${pool.name}${pool.leaving ? ", being deleted" : ""}`],
     ["nodes", own],
     ...rules,
-    ["one machine", `${size}${ofGpus}${plan.cpus} CPUs, ${(plan.memoryMib ?? 0) / 1_024} GiB${price}`],
+    [
+      "one machine",
+      withPrices(`${size}${ofGpus}${plan.cpus} CPUs, ${(plan.memoryMib ?? 0) / 1_024} GiB`, plan),
+    ],
+    ...(pool.costPerHour ? [["cost now", describePrice(pool.costPerHour)] as const] : []),
     ["dedicated", `${plan.dedicatedLeast} to ${plan.dedicatedMost}`],
     ["spot", `${plan.spotLeast} to ${plan.spotMost}`],
     ["goes when idle for", span((plan.idleSeconds ?? 0) * 1_000)],
@@ -285,13 +291,6 @@ function parseChoice(text: string): PoolChoice {
     ...options
   } = Object.fromEntries(pairs);
   return { ...shapeOf(defined({ size, gpus, gpuName, cpus, memory, price, spotPrice })), options };
-}
-
-function describePrices({ pricePerHour, spotPricePerHour }: PoolChoice): string {
-  return (
-    (pricePerHour === undefined ? "" : `, ${pricePerHour} per hour`) +
-    (spotPricePerHour === undefined ? "" : `, ${spotPricePerHour} as spot`)
-  );
 }
 
 function parsePoolSize({ dedicated, spot, idle }: SizeFlags): PoolPlan {

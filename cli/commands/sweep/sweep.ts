@@ -66,8 +66,10 @@ function addListCommand(group: Command, bind: Bind): void {
 const LIST_TITLES = ["ID", "NAME", "SUBMITTED", "BY", "TRIALS"];
 
 function listRow(sweep: Sweep): readonly string[] {
-  const { id, name, submittedAtMs, submittedBy, stopped } = sweep;
-  const trials = stopped === "" ? describeProgress(sweep) : `${describeProgress(sweep)}; ${stopped}`;
+  const { id, name, submittedAtMs, submittedBy, stopped, heldBy, ended } = sweep;
+  const trials = [describeProgress(sweep), stopped, !ended && heldBy && `held by ${heldBy}`]
+    .filter(Boolean)
+    .join("; ");
   return [String(id), name, instant(submittedAtMs), submittedBy, trials];
 }
 

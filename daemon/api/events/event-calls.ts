@@ -43,7 +43,8 @@ function withoutHiddenNodes(events: readonly MeshEvent[], visibility: Visibility
 }
 
 function isWanted(event: MeshEvent, wish: ListEventsRequest__Output): boolean {
-  const { jobId, node, pool, sinceMs, after } = wish;
+  const { jobId, node, pool, sinceMs, after, kind = "" } = wish;
+  if (!event.kind.startsWith(kind)) return false;
   if (event.at < sinceMs || (after !== "" && !isLater(event.id, after))) return false;
   if (jobId !== 0 && event.job !== jobId && event.array !== jobId) return false;
   if (node !== "" && event.nodes?.some((name) => name === node) !== true) return false;

@@ -17,7 +17,10 @@ interface Query extends Pick<GpuHistory, "fromMs" | "untilMs"> {
 /** Present allocations come from the state, and past ones from the events that ended them. */
 export function gpuHistory(view: StateView, events: readonly MeshEvent[], query: Query): GpuHistory {
   const newest = [...present(view, query), ...past(view, events, query).take(ALLOCATIONS_MAX + 1)];
+  const others: Query = { ...query, isSeen: (workspace) => !query.isSeen(workspace) };
+  const hidden = [...present(view, others).take(1), ...past(view, events, others).take(1)];
   return {
+    ...(hidden.length > 0 && { hasHiddenJobs: true }),
     fromMs: newest[ALLOCATIONS_MAX]?.untilMs || query.fromMs,
     untilMs: query.untilMs,
     allocations: newest.slice(0, ALLOCATIONS_MAX).toSorted((a, b) => a.fromMs - b.fromMs),

@@ -56,6 +56,7 @@ export function presentArray(view: StateView, array: JobArray, now: number): Job
     ...presentWarnings(array.imageWarning, ...ofTasks),
     ...defined({ export: describeGroupExport(view, array.id) }),
     ...(next?.held && { heldBy: next.held.by }),
+    ...(isHeld(view, array, next) && { displayState: "held" }),
     array: {
       indexes: formatIndexes(array.indexes),
       members: countIndexes(array.indexes),
@@ -64,6 +65,14 @@ export function presentArray(view: StateView, array: JobArray, now: number): Job
       ...presentItems(array, state),
     },
   };
+}
+
+/** Whether all tasks that wait are held, of which `next` is the first. */
+function isHeld(view: StateView, { id, indexes }: JobArray, next: JobSummary | undefined): boolean {
+  if (next?.held === undefined) return false;
+  return indexesOf(indexes)
+    .map((index) => view.job(memberId(id, index)))
+    .every((task) => task?.state.kind !== "queued" || task.held !== undefined);
 }
 
 /** For example `2 running, 5 queued`. */

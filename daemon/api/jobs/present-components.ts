@@ -108,7 +108,12 @@ function presentWhole(main: Shown, sidecars: readonly Shown[]): Job {
     reason:
       paused?.reason ?? (job.state === "starting" ? describeStart(all) : reasons.filter(Boolean).join("; ")),
     secrets: [...new Set(all.flatMap((one) => one.job.secrets ?? []))],
-    ...defined({ pause: paused?.pause, idleWarning, lostFiles: lost.join("\n") || undefined }),
+    ...defined({
+      pause: paused?.pause,
+      displayState: paused?.displayState,
+      idleWarning,
+      lostFiles: lost.join("\n") || undefined,
+    }),
     ...presentWarnings(job.warning, ...ofSidecars((one) => one.warning)),
     ...(job.goodput && { goodput: { ...job.goodput, ...sumCosts(all) } }),
   };

@@ -93,6 +93,7 @@ export function presentJob(view: StateView, job: JobSummary, now: number): Job {
     ...presentRemoval(record),
     ...(record.held && !isTerminal(state) && { heldBy: record.held.by }),
     ...presentPause(view, record),
+    ...presentDisplayState(view, record),
     ...presentServer(record),
     ...(pausedMs > 0 && { pausedMs }),
     ...defined({ gpus: countGpus(view, record), export: describeExport(view, record) }),
@@ -154,6 +155,11 @@ export function describeUnready({ spec: { ready }, state }: JobRecord): string {
   if (typeof ready !== "string" || state.kind !== "running") return "its ready command has not succeeded yet";
   const address = serverAddress(state.attempt);
   return `${ready === "port" ? `${address} is not open` : `GET http://${address}${ready} has not succeeded`} yet`;
+}
+
+export function presentDisplayState(view: StateView, job: JobSummary): Pick<Job, "displayState"> {
+  if (job.state.kind === "queued" && job.held !== undefined) return { displayState: "held" };
+  return pauseStatus(view, job) === null ? {} : { displayState: "paused" };
 }
 
 function presentPause(view: StateView, record: JobRecord): Pick<Job, "pause"> {

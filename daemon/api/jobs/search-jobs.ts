@@ -19,7 +19,7 @@ import { countAllGpus, gpusOf } from "./idle-jobs.ts";
 import { findArray, TURN_MS_MAX } from "./find-job.ts";
 import { filterMatcher, lastsUntil, presentAny } from "./job-calls.ts";
 import { presentArray } from "./present-array.ts";
-import { presentJobWarnings, presentMember } from "./present-job.ts";
+import { presentDisplayState, presentJobWarnings, presentMember } from "./present-job.ts";
 import { allEntries, elapsedMs, groupOf, taskEntries, type Entry } from "./search-entries.ts";
 import { presentSweep } from "./sweep-calls.ts";
 import { listRecords } from "../../../state/components.ts";
@@ -60,7 +60,7 @@ export async function searchJobs(
       : taskEntries(view, findArray(view, arrayId), context.now());
   const jobsByState: Record<string, number> = {};
   let found: Entry[] = [];
-  let [visited, total] = [0, 0];
+  let [visited, total, partlyFailed] = [0, 0, 0];
   let turnEnds = performance.now() + TURN_MS_MAX;
   for (const entry of entries) {
     if (++visited % ENTRIES_PER_TURN === 0) found = found.toSorted(order).slice(0, end);
@@ -70,7 +70,10 @@ export async function searchJobs(
     }
     if (!matches(entry)) continue;
     jobsByState[entry.state] = (jobsByState[entry.state] ?? 0) + 1;
-    if (states.size > 0 && !states.has(entry.state)) continue;
+    const isPartlyFailed =
+      search.withFailedTasks === true && entry.state !== "failed" && hasFailedTasks(view, entry);
+    if (isPartlyFailed) partlyFailed++;
+    if (states.size > 0 && !states.has(entry.state) && !(isPartlyFailed && states.has("failed"))) continue;
     found.push(entry);
     total++;
   }
@@ -79,7 +82,7 @@ export async function searchJobs(
     jobs.push(summarize(context, view, entry));
     await nextTurn();
   }
-  return { jobs, total, jobsByState };
+  return { jobs, total, jobsByState, ...(partlyFailed > 0 && { partlyFailed }) };
 }
 
 function checkLimits({ text, offset }: Search): void {
@@ -104,6 +107,17 @@ function orderBy(sort: string): (a: Entry, b: Entry) => number {
     const second = keyOf(b);
     return sign * (first === second ? a.record.id - b.record.id : first < second ? -1 : 1);
   };
+}
+
+function hasFailedTasks(view: StateView, { kind, record }: Entry): boolean {
+  if (kind === "array") return view.memberCounts(record).has("failed");
+  return (
+    kind === "sweep" &&
+    view
+      .trialsOf(record.id)
+      .values()
+      .some(({ state }) => state.kind === "failed")
+  );
 }
 
 function hasFailedItems(entry: Entry): boolean {
@@ -180,16 +194,21 @@ function describeSizes(view: StateView, { kind, record, spec }: Entry): string {
 
 function detailsOf(context: ApiContext, view: StateView, { kind, record, state }: Entry): JobSummary {
   switch (kind) {
-    case "sweep":
+    case "sweep": {
+      const sweep = presentSweep(context, view, record, 1);
+      const heldBy = sweep.ended ? undefined : sweep.heldBy;
+      const hold = heldBy && `is held by ${heldBy}; to release it: gpumesh job release ${record.id}`;
       return {
-        reason: record.stopped ?? "",
-        sweep: presentSweep(context, view, record, 1),
+        reason: record.stopped ?? hold ?? "",
+        ...(hold && state === "queued" && { displayState: "held" }),
+        sweep,
       };
+    }
     case "array": {
-      const { array = null, reason = "", warning } = presentArray(view, record, context.now());
+      const { array = null, reason = "", warning, displayState } = presentArray(view, record, context.now());
       return {
         array,
-        ...defined({ warning }),
+        ...defined({ warning, displayState }),
         reason: state === "queued" ? reason : (record.cancelled?.reason ?? ""),
       };
     }
@@ -197,13 +216,14 @@ function detailsOf(context: ApiContext, view: StateView, { kind, record, state }
       const member = presentMember(view, record);
       // An array says once why its tasks wait.
       if (!isTerminal(record.state) && member === null) {
-        const { reason = "", warning } = presentAny(view, record, context);
-        return defined({ reason, warning });
+        const { reason = "", warning, displayState } = presentAny(view, record, context);
+        return defined({ reason, warning, displayState });
       }
       const preempted = isTerminal(record.state) ? "" : describePreempted(record);
       return {
         member,
         reason: "reason" in record.state ? record.state.reason : preempted,
+        ...presentDisplayState(view, record),
         ...presentJobWarnings(view, record, context.now()),
       };
     }

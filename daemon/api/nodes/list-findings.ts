@@ -51,7 +51,7 @@ export function findingCalls(trail: Pick<EventTrail, "all">) {
       request: ListFindingsRequest__Output,
       user: Principal,
     ): Promise<ListFindingsReply> {
-      const { members = [], doing = "" } = await listVoters(context, request, user);
+      const { members = [], doing = "", toleratedFailures = 0 } = await listVoters(context, request, user);
       const visibility = Visibility.forUser(storeOf(context).view(), user);
       const ofPeers = visibility.showsAll ? await checkPeers(context) : [];
       const view = storeOf(context).view();
@@ -81,7 +81,7 @@ export function findingCalls(trail: Pick<EventTrail, "all">) {
         });
       const voters = members.flatMap(({ name = "", role }) => (role === "voter" ? name : []));
       const findings = examineMesh(
-        { status: presentRisks(view, context, user), nodes, voters: { members, doing } },
+        { status: presentRisks(view, context, user), nodes, voters: { members, doing, toleratedFailures } },
         [
           ...ofPeers,
           ...(await Promise.all(ofDisks)),

@@ -13,6 +13,8 @@ import type { Member } from "../../mesh/members/directory.ts";
 import { conditionOf, type NodeCondition } from "../../../model/node/node-condition.ts";
 import { Visibility } from "../../../state/visibility.ts";
 import { defined } from "../../../model/defined.ts";
+import { pauseStatus } from "../../../state/pause-status.ts";
+import { findDisplayReason, findDisplayState } from "./display-state.ts";
 import { formatHttpsUrl } from "./https-url.ts";
 import { presentSlots, presentSlotsUsed } from "./present-slots.ts";
 import type { ApiContext } from "../api-context.ts";
@@ -44,13 +46,20 @@ export function presentNode(
 ): Node {
   const { facts } = record;
   const allocations = view.allocationsOf(record.id);
-  const { state, reason, since } = conditionOf(record, allocations.length > 0);
+  const holdsJobs = allocations.length > 0;
+  const { state, reason, since } = conditionOf(record, holdsJobs);
+  const reservation = record.reservation && visibility.maskReservation(record.reservation);
+  const isHeard = record.state.kind === "ready" && record.state.silence === null;
   const silentMs = record.state.kind === "ready" ? consensus.silentMs(record.id) : null;
   return {
     name: record.id,
     number: record.number,
     state,
     reason,
+    ...defined({
+      displayState: findDisplayState({ state }, record, holdsJobs),
+      displayReason: findDisplayReason({ reason }, { drain: record.drain, reservation }, holdsJobs),
+    }),
     sinceMs: since,
     address: facts?.address ?? "",
     ...defined({ httpsUrl: formatHttpsUrl(record) }),
@@ -76,7 +85,8 @@ export function presentNode(
       const sickSinceMs = record.sickGpus?.find(({ uuid }) => uuid === gpu.uuid)?.since ?? 0;
       return devicesOf(gpu).map((device) => {
         const reading = consensus.gpuMeterOf?.(record.id)?.readingOf(device.uuid);
-        return { ...presentGpu(device, allocations), nearest, sickSinceMs, ...(reading && { reading }) };
+        const news = isHeard ? reading && { reading } : { unknown: true };
+        return { ...presentGpu(device, allocations), nearest, sickSinceMs, ...news };
       });
     }),
     interfaces: (facts?.inventory.interfaces ?? []).map((network) => ({
@@ -97,10 +107,7 @@ export function presentNode(
       record.drain === null
         ? null
         : { ...presentDrain(record.drain), waitingJobs: consensus.waitingFor?.(record.id) ?? [] },
-    reservation:
-      record.reservation === undefined
-        ? null
-        : presentReservation(visibility.maskReservation(record.reservation)),
+    reservation: reservation === undefined ? null : presentReservation(reservation),
     cleared: record.cleared === undefined ? null : presentClearing(record.cleared),
     silentMs: silentMs ?? -1,
     shares: allocations.map((allocation) => presentShare(view, record, allocation, visibility)),
@@ -161,6 +168,7 @@ function presentShare(
   const { job, attempt, gpus, part, slots } = allocation;
   const record = view.liveJob(job);
   const state = record?.state;
+  const isPaused = record !== undefined && pauseStatus(view, record) !== null;
   return {
     jobId: job,
     ...(record?.spec.component && { label: nameComponent(record) }),
@@ -168,6 +176,7 @@ function presentShare(
       ? { name: record?.spec.name ?? "", user: record?.submittedBy ?? "" }
       : { name: "(another workspace)" }),
     state: state?.kind ?? "",
+    ...(isPaused ? { displayState: "paused" } : node.state.kind === "lost" && { displayState: "unknown" }),
     attempt,
     startedAtMs: (state !== undefined && "startedAt" in state ? state.startedAt : null) ?? 0,
     gpus: gpus.length,

@@ -12,7 +12,7 @@ import type { TransferLeaderReply } from "../../../proto/gen/gpumesh/v1/Transfer
 import type { TransferLeaderRequest__Output } from "../../../proto/gen/gpumesh/v1/TransferLeaderRequest.ts";
 import type { Voter } from "../../../proto/gen/gpumesh/v1/Voter.ts";
 import { Visibility } from "../../../state/visibility.ts";
-import { answers, hasCaughtUp } from "../../voters/members.ts";
+import { answers, countToleratedFailures, hasCaughtUp } from "../../voters/members.ts";
 import { nameOf, nextStep } from "../../voters/next-step.ts";
 import type { VotersAtHand, VoterStep } from "../../voters/next-step.ts";
 import { wantedVoters } from "../../voters/wanted-voters.ts";
@@ -43,6 +43,7 @@ export async function listVoters(
       .map((number) => presentVoter(at, number, visibility)),
     wanted: wanted.map((number) => visibility.maskNode(nameOf(at, number))),
     doing: visibility.showsAll ? describeStep(at, nextStep(at, wanted)) : "",
+    toleratedFailures: countToleratedFailures(members, (voter) => answers(at.progress.get(voter))),
     lastIndex,
     term: at.term,
     voterReplaceAfterMs: mesh?.voterReplaceAfterMs ?? 0,

@@ -99,7 +99,7 @@ it("names what is missing or wrong in a plan", async () => {
 });
 
 it("asks what the pool would make for a job file, and whether the job runs there at all", async () => {
-  await create({ ...shape, pricePerHour: 2 });
+  await create({ ...shape, pricePerHour: 2, spotPricePerHour: 0.5 });
   // The first job of each request gets no machine.
   const planScaling: PlanScaling = (_view, _pool, _now, supposed) => ({
     machines: supposed.map(() => ({ name: null, spot: true, action: "order", at: null, reason: "needed" })),
@@ -124,7 +124,10 @@ it("asks what the pool would make for a job file, and whether the job runs there
   const order = { name: "", spot: true, action: "order", atMs: 0, reason: "needed" };
   expect(await plan(null)).toMatchObject({ machines: [], unserved: [999], pricePerHour: 2 });
   expect(await plan({ ...job, pool: "cloud" })).toMatchObject({ machines: [order], unserved: [999, 0] });
-  expect(await plan({ ...job, pool: "cloud" }, "0-9%2")).toMatchObject({ machines: [order, order] });
+  expect(await plan({ ...job, pool: "cloud" }, "0-9%2")).toMatchObject({
+    machines: [order, order],
+    costPerHour: 1,
+  });
   expect((await plan({ pool: "cloud" })).faults).toHaveLength(1);
   await expect(plan(job)).rejects.toThrow(
     'the job is for pool default, not cloud: set "pool: cloud" in the job file',

@@ -4,7 +4,7 @@ import { nameLosses } from "../../../scheduler/explain/storage.ts";
 import { unknownName } from "../../../jobfile/nearest-name.ts";
 import { describeTrouble } from "../../../scheduler/explain/supply.ts";
 import { inOneLine, type Finding } from "../../../model/node/finding.ts";
-import { CHOICES_MAX, recentTrouble } from "../../../model/pool/choice.ts";
+import { CHOICES_MAX, recentTrouble, sumMachinePrices } from "../../../model/pool/choice.ts";
 import { MACHINES_MAX, type Machine } from "../../../model/pool/machine.ts";
 import { NAME_ALLOWED, NAME_PATTERN } from "../../../model/text/resource-name.ts";
 import {
@@ -165,7 +165,7 @@ export function presentPlan(
   machines: Iterable<Machine>,
   stays: ReadonlyMap<string, Finding>,
   now: number,
-): Pick<Pool, "plan" | "machines" | "trouble" | "leaving"> {
+): Pick<Pool, "plan" | "machines" | "trouble" | "leaving" | "costPerHour"> {
   if (plan === undefined) return {};
   const { provider, machine, dedicated, spot, idleSeconds, workspace = "", leaving } = plan;
   const texts = new Map([...stays].map(([name, finding]) => [name, inOneLine(finding)]));
@@ -175,17 +175,17 @@ export function presentPlan(
     options: choice.options,
     trouble: choice.listFailure ?? recentTrouble(choice, now)?.message ?? choice.failures?.cause ?? "",
   }));
-  const recorded = [...machines]
-    .filter(({ pool }) => pool === plan.pool)
-    .map(({ name, spot: isSpot, state, idleSince, choice }) => ({
-      name,
-      ...given({ choice, stays: texts.get(name) }),
-      spot: isSpot,
-      state: state.kind,
-      sinceMs: state.since,
-      reason: state.kind === "unwanted" ? state.reason : "",
-      idleSinceMs: idleSince ?? 0,
-    }));
+  const own = [...machines].filter(({ pool }) => pool === plan.pool);
+  const paid = own.filter(({ state }) => state.kind !== "asked");
+  const recorded = own.map(({ name, spot: isSpot, state, idleSince, choice }) => ({
+    name,
+    ...given({ choice, stays: texts.get(name) }),
+    spot: isSpot,
+    state: state.kind,
+    sinceMs: state.since,
+    reason: state.kind === "unwanted" ? state.reason : "",
+    idleSinceMs: idleSince ?? 0,
+  }));
   const strays = (plan.strays ?? []).map((name) => ({
     name,
     state: "unrecorded",
@@ -205,6 +205,7 @@ export function presentPlan(
       ...plan.vm,
     },
     machines: [...recorded, ...strays],
+    ...given({ costPerHour: sumMachinePrices(plan, paid) }),
     trouble: describeTrouble(plan, now) || describeLastFailure(plan),
     leaving: leaving !== undefined,
   };

@@ -1,6 +1,8 @@
 import { status } from "@grpc/grpc-js";
 import { asSubmitted, type PlanScaling } from "../../../scheduler/explain/decision.ts";
 import { describeTrouble } from "../../../scheduler/explain/supply.ts";
+import { defined } from "../../../model/defined.ts";
+import { sumMachinePrices } from "../../../model/pool/choice.ts";
 import { jobId } from "../../../model/ids.ts";
 import { countIndexes } from "../../../model/index-set.ts";
 import { alternativesOf } from "../../../model/job/alternatives.ts";
@@ -46,7 +48,11 @@ export const planPoolBy =
     }
     const { machines = [], unserved = [] } = planScaling(view, plan.pool, now, supposed) ?? {};
     const { pricePerHour } = plan.machine;
+    const staying = machines
+      .filter(({ action, at }) => action !== "delete" || at !== null)
+      .map(({ name, spot }) => (name && view.cloud.machines.get(name)) || { spot });
     return {
+      ...defined({ costPerHour: sumMachinePrices(plan, staying) }),
       machines: machines.map(({ name, at, ...rest }) => ({ ...rest, name: name ?? "", atMs: at ?? 0 })),
       trouble: describeTrouble(plan, now),
       unserved: unserved.map((id) => (supposed.some((job) => job.id === id) ? 0 : id)),

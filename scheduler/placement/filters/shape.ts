@@ -24,22 +24,45 @@ export const shape: Filter = {
     );
   },
   explain: (node, { spec }, view) => lacks(node, spec, view).join("; "),
-  cause: ({ traits }, { spec: { shape: wanted } }) => {
-    const part = gpuPartOf(wanted);
-    const isWhole = wanted.kind === "wholeNode";
-    const isIdle = traits.use === "idle";
-    const free = isIdle ? "usable" : "free";
-    if (freeFor(traits, part) < (isWhole ? wanted.gpusAtLeast : wanted.gpus))
-      return traits.kind?.gpus.names.length === 0 ? "has no GPU" : `too few ${free} GPUs`;
-    if (isWhole && !traits.canBeTakenWhole) return isIdle ? "some GPUs are not usable" : "not empty";
-    if (!isWhole && traits.freeSlots < wanted.slots) return `too few ${free} CPU slots`;
-    return traits.use === "whole" ? "not empty" : `too little ${free} memory`;
-  },
+  cause: (node, { spec }) => findShortage(node, spec).cause,
 };
 
-/** Names the first few jobs on these nodes, each once. `isAll` is false if there are further nodes. */
-export function describeUse(nodes: readonly FreeCapacity[], isAll: boolean, view: StateView): string {
-  const jobs = [...new Set(nodes.flatMap((node) => node.holders.map(({ job }) => job)))];
+/** The first resource that the node lacks for the job, and which allocations hold some of it. */
+function findShortage(
+  { traits }: FreeCapacity,
+  { shape: wanted }: ResourceRequest,
+): { readonly cause: string; readonly holds: (holder: Allocation) => boolean } {
+  const isWhole = wanted.kind === "wholeNode";
+  const isIdle = traits.use === "idle";
+  const free = isIdle ? "usable" : "free";
+  if (freeFor(traits, gpuPartOf(wanted)) < (isWhole ? wanted.gpusAtLeast : wanted.gpus))
+    return {
+      cause: traits.kind?.gpus.names.length === 0 ? "has no GPU" : `too few ${free} GPUs`,
+      holds: (holder) => holder.gpus.length > 0,
+    };
+  if (isWhole && !traits.canBeTakenWhole)
+    return { cause: isIdle ? "some GPUs are not usable" : "not empty", holds: () => true };
+  if (!isWhole && traits.freeSlots < wanted.slots)
+    return { cause: `too few ${free} CPU slots`, holds: ({ wholeNode, slots }) => wholeNode || slots > 0 };
+  return {
+    cause: traits.use === "whole" ? "not empty" : `too little ${free} memory`,
+    holds: ({ wholeNode, memoryMiB }) => wholeNode || memoryMiB > 0,
+  };
+}
+
+/**
+ * Names the first few jobs that hold what these nodes lack, each once; empty if a node has no such job. `isAll` is false
+ * if there are further nodes.
+ */
+export function describeUse(
+  nodes: readonly FreeCapacity[],
+  request: ResourceRequest,
+  isAll: boolean,
+  view: StateView,
+): string {
+  const held = nodes.map((node) => node.holders.filter(findShortage(node, request).holds));
+  if (held.some((some) => some.length === 0)) return "";
+  const jobs = [...new Set(held.flat().map(({ job }) => job))];
   const named = jobs.slice(0, HOLDERS_LISTED_MAX).map((id) => describeHolder(id, view, false));
   return `in use by ${named.join(", ")}${isAll && jobs.length === named.length ? "" : " and others"}`;
 }

@@ -39,7 +39,12 @@ export interface Gpu {
    * Absent for a MIG device, and if the node has sent none in the last 30 s.
    */
   'reading'?: (_gpumesh_v1_GpuReading | null);
+  /**
+   * Its node sends no heartbeats, so `healthy` and `withheld` are only its last report.
+   */
+  'unknown'?: (boolean);
   '_reading'?: "reading";
+  '_unknown'?: "unknown";
 }
 
 /**
@@ -78,5 +83,10 @@ export interface Gpu__Output {
    * Absent for a MIG device, and if the node has sent none in the last 30 s.
    */
   'reading'?: (_gpumesh_v1_GpuReading__Output | null);
+  /**
+   * Its node sends no heartbeats, so `healthy` and `withheld` are only its last report.
+   */
+  'unknown'?: (boolean);
   '_reading'?: "reading";
+  '_unknown'?: "unknown";
 }

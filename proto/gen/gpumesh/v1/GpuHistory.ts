@@ -13,6 +13,11 @@ export interface GpuHistory {
    * The 2000 that ended last, sorted by their beginning.
    */
   'allocations'?: (_gpumesh_v1_GpuAllocation)[];
+  /**
+   * Jobs of workspaces that are hidden from the caller are left out.
+   */
+  'hasHiddenJobs'?: (boolean);
+  '_hasHiddenJobs'?: "hasHiddenJobs";
 }
 
 export interface GpuHistory__Output {
@@ -25,4 +30,9 @@ export interface GpuHistory__Output {
    * The 2000 that ended last, sorted by their beginning.
    */
   'allocations': (_gpumesh_v1_GpuAllocation__Output)[];
+  /**
+   * Jobs of workspaces that are hidden from the caller are left out.
+   */
+  'hasHiddenJobs'?: (boolean);
+  '_hasHiddenJobs'?: "hasHiddenJobs";
 }

@@ -43,9 +43,14 @@ export interface HeldShare {
    * Set for a component of a job, e.g. `12+gen`. `job_id` is then the `id` of that JobComponent.
    */
   'label'?: (string);
+  /**
+   * Set if a word tells users more than `state`: paused, or unknown if the job may still run on this lost node.
+   */
+  'displayState'?: (string);
   '_exactSlots'?: "exactSlots";
   '_user'?: "user";
   '_label'?: "label";
+  '_displayState'?: "displayState";
 }
 
 /**
@@ -89,7 +94,12 @@ export interface HeldShare__Output {
    * Set for a component of a job, e.g. `12+gen`. `job_id` is then the `id` of that JobComponent.
    */
   'label'?: (string);
+  /**
+   * Set if a word tells users more than `state`: paused, or unknown if the job may still run on this lost node.
+   */
+  'displayState'?: (string);
   '_exactSlots'?: "exactSlots";
   '_user'?: "user";
   '_label'?: "label";
+  '_displayState'?: "displayState";
 }

@@ -174,6 +174,10 @@ export interface Job {
    * Set if this is not a job of its own, but another component than the main one. Lists leave these out.
    */
   'component'?: (_gpumesh_v1_JobComponent | null);
+  /**
+   * Set if a word tells users more than `state`: held or paused.
+   */
+  'displayState'?: (string);
   '_isolated'?: "isolated";
   '_lostFiles'?: "lostFiles";
   '_heldBy'?: "heldBy";
@@ -188,6 +192,7 @@ export interface Job {
   '_warning'?: "warning";
   '_server'?: "server";
   '_component'?: "component";
+  '_displayState'?: "displayState";
 }
 
 export interface Job__Output {
@@ -350,6 +355,10 @@ export interface Job__Output {
    * Set if this is not a job of its own, but another component than the main one. Lists leave these out.
    */
   'component'?: (_gpumesh_v1_JobComponent__Output | null);
+  /**
+   * Set if a word tells users more than `state`: held or paused.
+   */
+  'displayState'?: (string);
   '_isolated'?: "isolated";
   '_lostFiles'?: "lostFiles";
   '_heldBy'?: "heldBy";
@@ -364,4 +373,5 @@ export interface Job__Output {
   '_warning'?: "warning";
   '_server'?: "server";
   '_component'?: "component";
+  '_displayState'?: "displayState";
 }

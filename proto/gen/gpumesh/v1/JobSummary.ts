@@ -67,10 +67,15 @@ export interface JobSummary {
    * The beginning of that in Job.
    */
   'warning'?: (string);
+  /**
+   * As in Job.
+   */
+  'displayState'?: (string);
   '_command'?: "command";
   '_gpus'?: "gpus";
   '_unsavedWork'?: "unsavedWork";
   '_warning'?: "warning";
+  '_displayState'?: "displayState";
 }
 
 export interface JobSummary__Output {
@@ -135,8 +140,13 @@ export interface JobSummary__Output {
    * The beginning of that in Job.
    */
   'warning'?: (string);
+  /**
+   * As in Job.
+   */
+  'displayState'?: (string);
   '_command'?: "command";
   '_gpus'?: "gpus";
   '_unsavedWork'?: "unsavedWork";
   '_warning'?: "warning";
+  '_displayState'?: "displayState";
 }

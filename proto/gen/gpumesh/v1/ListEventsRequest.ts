@@ -21,6 +21,11 @@ export interface ListEventsRequest {
    * The most events, the newest ones; 0 means 1000, which is also the most.
    */
   'limit'?: (number);
+  /**
+   * Only events whose kind begins with this text, such as `node.`.
+   */
+  'kind'?: (string);
+  '_kind'?: "kind";
 }
 
 export interface ListEventsRequest__Output {
@@ -42,4 +47,9 @@ export interface ListEventsRequest__Output {
    * The most events, the newest ones; 0 means 1000, which is also the most.
    */
   'limit': (number);
+  /**
+   * Only events whose kind begins with this text, such as `node.`.
+   */
+  'kind'?: (string);
+  '_kind'?: "kind";
 }

@@ -38,6 +38,11 @@ export interface ListVotersReply {
    * The most daemons that vote.
    */
   'votersMax'?: (number);
+  /**
+   * How many of the voters that answer now may fail before the mesh loses its quorum.
+   */
+  'toleratedFailures'?: (number);
+  '_toleratedFailures'?: "toleratedFailures";
 }
 
 export interface ListVotersReply__Output {
@@ -75,4 +80,9 @@ export interface ListVotersReply__Output {
    * The most daemons that vote.
    */
   'votersMax': (number);
+  /**
+   * How many of the voters that answer now may fail before the mesh loses its quorum.
+   */
+  'toleratedFailures'?: (number);
+  '_toleratedFailures'?: "toleratedFailures";
 }

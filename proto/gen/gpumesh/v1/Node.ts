@@ -90,9 +90,19 @@ export interface Node {
    * Its HTTPS port, such as https://10.0.0.4:7481. Absent if it has none, or if its daemon does not say.
    */
   'httpsUrl'?: (string);
+  /**
+   * Set if a word tells users more than `state`: drained (it is draining, and has no jobs) or reserved (it is idle).
+   */
+  'displayState'?: (string);
+  /**
+   * Set if there is more to say than `reason`: the deadline of its drain, or its reservation.
+   */
+  'displayReason'?: (string);
   '_exactSlotsUsed'?: "exactSlotsUsed";
   '_canMount'?: "canMount";
   '_httpsUrl'?: "httpsUrl";
+  '_displayState'?: "displayState";
+  '_displayReason'?: "displayReason";
 }
 
 export interface Node__Output {
@@ -175,7 +185,17 @@ export interface Node__Output {
    * Its HTTPS port, such as https://10.0.0.4:7481. Absent if it has none, or if its daemon does not say.
    */
   'httpsUrl'?: (string);
+  /**
+   * Set if a word tells users more than `state`: drained (it is draining, and has no jobs) or reserved (it is idle).
+   */
+  'displayState'?: (string);
+  /**
+   * Set if there is more to say than `reason`: the deadline of its drain, or its reservation.
+   */
+  'displayReason'?: (string);
   '_exactSlotsUsed'?: "exactSlotsUsed";
   '_canMount'?: "canMount";
   '_httpsUrl'?: "httpsUrl";
+  '_displayState'?: "displayState";
+  '_displayReason'?: "displayReason";
 }

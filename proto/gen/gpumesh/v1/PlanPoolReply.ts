@@ -15,14 +15,19 @@ export interface PlanPoolReply {
    */
   'unserved'?: (number | string | Long)[];
   /**
-   * Of one machine; absent if it is not known.
+   * Of one dedicated machine; absent if it is not known.
    */
   'pricePerHour'?: (number | string);
   /**
    * All faults of the job in the request. If there are any, the other fields are empty.
    */
   'faults'?: (_gpumesh_v1_Fault)[];
+  /**
+   * As in Pool, for the machines that it would have.
+   */
+  'costPerHour'?: (number | string);
   '_pricePerHour'?: "pricePerHour";
+  '_costPerHour'?: "costPerHour";
 }
 
 export interface PlanPoolReply__Output {
@@ -36,12 +41,17 @@ export interface PlanPoolReply__Output {
    */
   'unserved': (number)[];
   /**
-   * Of one machine; absent if it is not known.
+   * Of one dedicated machine; absent if it is not known.
    */
   'pricePerHour'?: (number);
   /**
    * All faults of the job in the request. If there are any, the other fields are empty.
    */
   'faults': (_gpumesh_v1_Fault__Output)[];
+  /**
+   * As in Pool, for the machines that it would have.
+   */
+  'costPerHour'?: (number);
   '_pricePerHour'?: "pricePerHour";
+  '_costPerHour'?: "costPerHour";
 }

@@ -15,6 +15,11 @@ export interface SearchJobsReply {
    * Counts the matches as if `states` were empty.
    */
   'jobsByState'?: ({[key: string]: number});
+  /**
+   * How many further matches `with_failed_tasks` gives the state `failed`.
+   */
+  'partlyFailed'?: (number);
+  '_partlyFailed'?: "partlyFailed";
 }
 
 export interface SearchJobsReply__Output {
@@ -30,4 +35,9 @@ export interface SearchJobsReply__Output {
    * Counts the matches as if `states` were empty.
    */
   'jobsByState': ({[key: string]: number});
+  /**
+   * How many further matches `with_failed_tasks` gives the state `failed`.
+   */
+  'partlyFailed'?: (number);
+  '_partlyFailed'?: "partlyFailed";
 }

@@ -37,7 +37,12 @@ export interface SearchJobsRequest {
    */
   'limit'?: (number);
   'filter'?: (_gpumesh_v1_JobFilter | null);
+  /**
+   * The state `failed` also finds an array or sweep in another state, if one of its tasks or trials has failed.
+   */
+  'withFailedTasks'?: (boolean);
   '_filter'?: "filter";
+  '_withFailedTasks'?: "withFailedTasks";
 }
 
 export interface SearchJobsRequest__Output {
@@ -74,5 +79,10 @@ export interface SearchJobsRequest__Output {
    */
   'limit': (number);
   'filter'?: (_gpumesh_v1_JobFilter__Output | null);
+  /**
+   * The state `failed` also finds an array or sweep in another state, if one of its tasks or trials has failed.
+   */
+  'withFailedTasks'?: (boolean);
   '_filter'?: "filter";
+  '_withFailedTasks'?: "withFailedTasks";
 }
