@@ -31,7 +31,7 @@ export class ArrayTasks {
     const failures = tasks.filter(hasFailed);
     const groups = [
       ...Map.groupBy(tasks, (task) =>
-        task.state === "succeeded" && hasFailed(task) ? "failed items" : task.state,
+        task.state === "succeeded" && hasFailed(task) ? "failed items" : (task.displayState ?? task.state),
       ),
     ];
     return [
@@ -55,7 +55,9 @@ export class ArrayTasks {
 }
 
 function cell(task: Task): ComponentChild {
-  const title = [`${jobNumber(task)} ${task.state}`, reasonOf(task)].filter(Boolean).join(": ");
+  const title = [`${jobNumber(task)} ${task.displayState ?? task.state}`, reasonOf(task)]
+    .filter(Boolean)
+    .join(": ");
   return h("a", { href: `#/job/${task.id}`, title, key: task.id }, task.member?.index);
 }
 

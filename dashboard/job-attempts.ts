@@ -14,17 +14,21 @@ const PART_COLUMNS: readonly Column<Part>[] = [
   { title: "GPUs", of: ({ gpus, gpuPart }) => gpuPart || gpus.length, look: "numeric" },
   { title: "Slots", of: ({ slots, exactSlots }) => exactSlots ?? slots, look: "numeric" },
   { title: "Commands", of: ({ commands }) => commands.join(", "), look: "name" },
-  { title: "State", of: ({ progress, activity }) => `${progress} ${activity}`, look: "reason" },
+  {
+    title: "State",
+    of: ({ isReleased, progress, activity }) => `${isReleased ? "released" : progress} ${activity}`,
+    look: "reason",
+  },
 ];
 
 /** Newest first. Only an active attempt says what it holds on each node. */
-export function attemptsView({ id, state, attempts }: Job): ComponentChild {
+export function attemptsView({ id, state, displayState = state, attempts }: Job): ComponentChild {
   const columns: readonly Column<Attempt>[] = [
     {
       title: "Attempt",
       of: ({ number }) => h("a", { href: `#/job/${id}?tab=log&attempt=${number}` }, `Log of ${number}`),
     },
-    { title: "State", of: ({ outcome }) => stateMark({ state: outcome || state }) },
+    { title: "State", of: ({ outcome }) => stateMark({ state: outcome || displayState }) },
     { title: "Nodes", of: ({ parts }) => nodeLinks(parts.map(({ node }) => node)) },
     { title: "Started", of: ({ startedAtMs }) => ago(startedAtMs), look: "fact" },
     {

@@ -3,6 +3,7 @@ import type { ListNodesReply__Output as NodePage } from "../proto/gen/gpumesh/v1
 import type { Mesh__Output as Mesh } from "../proto/gen/gpumesh/v1/Mesh.ts";
 import type { Node__Output as Node } from "../proto/gen/gpumesh/v1/Node.ts";
 import type { SearchJobsReply__Output as Found } from "../proto/gen/gpumesh/v1/SearchJobsReply.ts";
+import { describeNodeCounts } from "../model/text/node-counts.ts";
 import { call } from "./calls.ts";
 import { loading } from "./controls.ts";
 import { titleBar } from "./choice.ts";
@@ -60,13 +61,12 @@ export class Overview {
         ? `${gpusUsed} of ${gpus} GPUs in use`
         : `${exactSlotsUsed ?? slotsUsed} of ${slots} slots in use`;
     const all = Object.values(this.#mesh.nodesByState).reduce((sum, some) => sum + some, 0);
-    const states = Object.entries(this.#mesh.nodesByState).map(([state, some]) => `${some} ${state}`);
     const rest = `These are the first ${this.#nodes.length} of ${all} nodes. A pool's page has all of its nodes.`;
     return h(
       "div",
       null,
       h("h1", { tabIndex: -1 }, use),
-      summary(this.#mesh, all, states),
+      summary(this.#mesh, all),
       this.#findings !== null && attention(this.#findings),
       tableSection(
         "Jobs with idle GPUs",
@@ -108,11 +108,8 @@ const idleColumns: readonly Column<IdleJob>[] = [
   { title: "Since", of: ({ sinceMs }) => ago(sinceMs), look: "fact" },
 ];
 
-function summary(
-  { gpus, gpusUsed, gpuActivity, jobsByState }: Mesh,
-  nodes: number,
-  states: readonly string[],
-): ComponentChild {
+function summary(mesh: Mesh, nodes: number): ComponentChild {
+  const { gpus, gpusUsed, gpuActivity, jobsByState } = mesh;
   const { computing = 0, idle = 0 } = gpuActivity ?? {};
   const { queued = 0, running = 0, failed = 0 } = jobsByState;
   return tiles([
@@ -123,7 +120,7 @@ function summary(
       queued,
       [stateLink("running", `${running} running`), failed > 0 && [", ", stateLink("failed", "see failures")]],
     ],
-    ["Nodes", nodes, states.join(", ")],
+    ["Nodes", nodes, describeNodeCounts(mesh)],
   ]);
 }
 

@@ -103,7 +103,7 @@ const voterColumns: readonly Column<Voter>[] = [
   { title: "Entries behind", of: ({ behind }) => behind, look: "numeric" },
   {
     title: "Last heard",
-    of: ({ silentMs }) => (silentMs < 1_000 ? "" : `${span(silentMs)} ago`),
+    of: ({ silentMs }) => (silentMs < 0 ? "never" : silentMs >= 1_000 && `${span(silentMs)} ago`),
     look: "numeric",
   },
   { title: "State", of: stateMark },

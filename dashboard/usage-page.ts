@@ -1,6 +1,7 @@
 import { h, type ComponentChild } from "preact";
 import type { GetUsageReply__Output as GetUsageReply } from "../proto/gen/gpumesh/v1/GetUsageReply.ts";
 import type { UsageLine__Output as UsageLine } from "../proto/gen/gpumesh/v1/UsageLine.ts";
+import { listUsageColumns } from "../model/text/usage-columns.ts";
 import { meter, percent, tiles } from "./amounts.ts";
 import { call } from "./calls.ts";
 import { empty, loading } from "./controls.ts";
@@ -128,7 +129,7 @@ function usageTable(title: string, keys: readonly string[], lines: readonly Usag
     { title: "Jobs", of: ({ jobs }) => jobs, look: "numeric" },
     { title: "Succeeded", of: ({ succeeded }) => succeeded, look: "numeric" },
     { title: "Slot-hours", of: ({ slotHours }) => slotHours.toFixed(1), look: "numeric" },
-    { title: "Idle", of: ({ idleShare }) => idleShare !== undefined && percent(idleShare), look: "numeric" },
+    ...listUsageColumns(lines).map(([title, of]): Column<UsageLine> => ({ title, of, look: "numeric" })),
     { title: "GPU-hours", of: ({ gpuHours }) => meter(gpuHours, most, gpuHours.toFixed(1)), look: "numeric" },
   ];
   return tableSection(title, columns, lines.slice(0, ROWS_MAX));

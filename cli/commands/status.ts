@@ -1,4 +1,5 @@
 import type { Command } from "commander";
+import { describeNodeCounts } from "../../model/text/node-counts.ts";
 import type { MeshStatus, Node } from "../client/client.ts";
 import { present, withMesh, type Bind } from "../cli.ts";
 import { EXIT } from "../exit-code.ts";
@@ -37,7 +38,7 @@ function describeMesh(mesh: MeshStatus, nodes: readonly Node[]): string {
     ["leader", `${mesh.leader} (term ${mesh.term})`],
     ["voters", mesh.voters.map((name) => (gone.has(name) ? `${name} (lost)` : name)).join(", ")],
     ["witnesses", mesh.witnesses.length === 0 ? "none yet" : mesh.witnesses.join(", ")],
-    ["nodes", counts(mesh.nodesByState)],
+    ["nodes", describeNodeCounts(mesh)],
     ["jobs", counts(mesh.jobsByState)],
     ["GPUs", `${mesh.gpusUsed} of ${mesh.gpus} used`],
     ...describeActivity(mesh),

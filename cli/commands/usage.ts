@@ -1,6 +1,5 @@
 import type { Command } from "commander";
-import type { UsageLine__Output } from "../../proto/gen/gpumesh/v1/UsageLine.ts";
-import { usefulShare } from "../../model/metrics/goodput.ts";
+import { listUsageColumns } from "../../model/text/usage-columns.ts";
 import { note, present, print, withMesh, type Bind } from "../cli.ts";
 import { EXIT } from "../exit-code.ts";
 import { csv } from "../output/csv.ts";
@@ -16,18 +15,6 @@ interface UsageFlags {
 
 const SINCE_DEFAULT = "90d";
 const DAY_MS = 86_400_000;
-
-const percent = (share: number): string => `${Math.round(share * 100)}%`;
-
-/** Each is shown if some line has a value. */
-const OPTIONAL_COLUMNS: Readonly<Record<string, (line: UsageLine__Output) => string>> = {
-  IDLE: ({ idleShare }) => (idleShare === undefined ? "" : percent(idleShare)),
-  GOODPUT: ({ goodput }) => (goodput ? percent(usefulShare(goodput)) : ""),
-  COST: ({ goodput }) => (goodput?.cost ? goodput.cost.toFixed(2) : ""),
-  WASTED: ({ goodput }) => (goodput?.cost ? (goodput.cost - goodput.usefulCost).toFixed(2) : ""),
-  "IDLE MACHINE-HOURS": ({ idleMachineHours }) => idleMachineHours?.toFixed(1) ?? "",
-  "IDLE COST": ({ idleMachineCost }) => (idleMachineCost ? idleMachineCost.toFixed(2) : ""),
-};
 
 /** `gpumesh usage` */
 export function addUsageCommand(program: Command, bind: Bind): void {
@@ -61,9 +48,9 @@ export function addUsageCommand(program: Command, bind: Bind): void {
       if (options.csv === true) await print(cli, csv([titles, ...rows]));
       else
         await present(cli, options, { by, lines }, () => {
-          const known = Object.entries(OPTIONAL_COLUMNS).filter(([, cell]) => lines.some(cell));
+          const known = listUsageColumns(lines);
           return table(
-            [...titles.map((title) => title.toUpperCase()), ...known.map(([title]) => title)],
+            [...titles, ...known.map(([title]) => title)].map((title) => title.toUpperCase()),
             lines.map((line, index) => [...(rows[index] ?? []), ...known.map(([, cell]) => cell(line))]),
           );
         });

@@ -6,6 +6,7 @@ import type { Pool__Output } from "../../../proto/gen/gpumesh/v1/Pool.ts";
 import type { PoolPlan } from "../../../proto/gen/gpumesh/v1/PoolPlan.ts";
 import { defined, given } from "../../../model/defined.ts";
 import type { JobDefaults } from "../../../model/pool/pool-rules.ts";
+import { describeMachineState } from "../../../model/text/machine-state.ts";
 import { describePrice, describePrices } from "../../../model/text/prices.ts";
 import { describeProperties } from "../../../model/text/properties.ts";
 import type { Mesh } from "../../client/client.ts";
@@ -236,15 +237,13 @@ function describePool(pool: Pool__Output): string {
   const rows = machines.map(({ name, spot, state, sinceMs, reason }) => [
     name,
     spot ? "spot" : "dedicated",
-    WORDS[state] ?? state,
+    describeMachineState(state),
     instant(sinceMs),
     reason,
   ]);
   const stays = machines.map((one) => (one.stays ? `\n${visible(one.stays)}\n` : "")).join("");
   return `${text}\n${table(["MACHINE", "KIND", "STATE", "SINCE", "WHY"], rows)}${stays}`;
 }
-
-const WORDS: Readonly<Record<string, string>> = { asked: "ordered", made: "starting", unwanted: "deleting" };
 
 function shapeOf({ provider, size, gpuName, workspace, ...flags }: ShapeFlags): PoolPlan {
   const memory = flags.memory === undefined ? undefined : memoryMiB(flags.memory);

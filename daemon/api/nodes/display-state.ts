@@ -15,14 +15,15 @@ export function findDisplayState(
 
 /** The reason with the drain's deadline and the reservation; undefined if the node has neither. */
 export function findDisplayReason(
-  { reason }: Pick<NodeCondition, "reason">,
+  { state, reason }: Pick<NodeCondition, "state" | "reason">,
   {
     drain,
     reservation,
   }: { readonly drain: NodeRecord["drain"]; readonly reservation: NodeRecord["reservation"] },
   holdsJobs: boolean,
 ): string | undefined {
-  const deadline = holdsJobs ? (drain?.deadline ?? null) : null;
+  // The jobs of a lost node have their own wait.
+  const deadline = holdsJobs && state !== "lost" ? (drain?.deadline ?? null) : null;
   const more = [
     ...(deadline === null ? [] : [`its jobs are requeued at ${formatInstant(deadline)}`]),
     ...(reservation === undefined ? [] : [`reserved ${describeReservation(reservation)}`]),

@@ -58,7 +58,7 @@ export function presentNode(
     reason,
     ...defined({
       displayState: findDisplayState({ state }, record, holdsJobs),
-      displayReason: findDisplayReason({ reason }, { drain: record.drain, reservation }, holdsJobs),
+      displayReason: findDisplayReason({ state, reason }, { drain: record.drain, reservation }, holdsJobs),
     }),
     sinceMs: since,
     address: facts?.address ?? "",
@@ -206,6 +206,7 @@ export function presentMesh(
       .map(({ name }) => visibility.maskNode(name)),
     witnesses: (view.mesh?.witnesses.current.members ?? []).map((name) => visibility.maskNode(name)),
     nodesByState: countBy(nodes.map(({ state }) => state)),
+    nodesByDisplayState: countBy(nodes.map(({ displayState }) => displayState)),
     jobsByState: jobsByState(view),
     gpus: ready.reduce((sum, node) => sum + node.gpus, 0),
     gpusUsed: ready.reduce((sum, node) => sum + node.gpusUsed, 0),
@@ -217,6 +218,7 @@ export function presentMesh(
 
 /** What one node adds to the summary of the mesh. It is small, because there may be thousands of nodes. */
 interface Glance extends Pick<NodeCondition, "state"> {
+  readonly displayState: string;
   readonly gpus: number;
   readonly gpusUsed: number;
   readonly slots: number;
@@ -227,8 +229,10 @@ function glanceAt(view: StateView, record: NodeRecord): Glance {
   const allocations = view.allocationsOf(record.id);
   const held = new Set(allocations.flatMap(({ gpus }) => gpus));
   const healthy = (record.facts?.inventory.gpus ?? []).filter((gpu) => gpu.healthy).flatMap(devicesOf);
+  const { state } = conditionOf(record, allocations.length > 0);
   return {
-    state: conditionOf(record, allocations.length > 0).state,
+    state,
+    displayState: findDisplayState({ state }, record, allocations.length > 0) ?? state,
     gpus: healthy.length,
     gpusUsed: healthy.filter(({ uuid }) => held.has(uuid)).length,
     slots: record.facts?.inventory.slots ?? 0,

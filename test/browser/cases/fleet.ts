@@ -125,14 +125,18 @@ export function fleetCases(): void {
     const { client } = mesh;
     const machines = async (): Promise<unknown> =>
       (await client.pools()).find(({ name }) => name === "cloud")?.machines.map(({ state }) => state);
-    const machine = { provider: "local", cpus: 1, memoryMib: 1_024, pricePerHour: 3_600, idleSeconds: 1 };
-    await client.createPool("cloud", { ...machine, dedicatedLeast: 1, dedicatedMost: 1 });
+    const machine = { provider: "local", cpus: 1, memoryMib: 1_024, idleSeconds: 1 };
+    const prices = { pricePerHour: 9_000, spotPricePerHour: 3_600 };
+    await client.createPool("cloud", { ...machine, ...prices, spotLeast: 1, spotMost: 1 });
     await expect.poll(machines, PATIENT).toEqual(["joined"]);
-    // Without a machine, the cost stands still.
-    await client.changePool("cloud", { dedicatedLeast: 0 });
-    await expect.poll(machines, PATIENT).toEqual([]);
     const page = await browser.newPage();
     await page.goto(`${link}#/pool/cloud`);
+    expect(await page.locator('dt:text-is("Cost now") + dd').innerText()).toBe("3600 per hour");
+    expect(printed("pool", "show", "cloud")).toContainEqual(["cost now", "3600 per hour"]);
+    // Without a machine, the cost stands still.
+    await client.changePool("cloud", { spotLeast: 0 });
+    await expect.poll(machines, PATIENT).toEqual([]);
+    await page.reload();
     const cost = await tile(page, "Cost");
     expect(Number(cost)).toBeGreaterThan(0);
     const history = printed("pool", "history", "cloud");

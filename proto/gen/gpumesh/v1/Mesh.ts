@@ -61,6 +61,10 @@ export interface Mesh {
    * The caller's name.
    */
   'caller'?: (string);
+  /**
+   * As `nodes_by_state`, but by the `display_state` of the nodes that have one. Empty if the leader does not say.
+   */
+  'nodesByDisplayState'?: ({[key: string]: number});
   '_exactSlotsUsed'?: "exactSlotsUsed";
   '_userIsolation'?: "userIsolation";
   '_confinedUsers'?: "confinedUsers";
@@ -126,6 +130,10 @@ export interface Mesh__Output {
    * The caller's name.
    */
   'caller'?: (string);
+  /**
+   * As `nodes_by_state`, but by the `display_state` of the nodes that have one. Empty if the leader does not say.
+   */
+  'nodesByDisplayState': ({[key: string]: number});
   '_exactSlotsUsed'?: "exactSlotsUsed";
   '_userIsolation'?: "userIsolation";
   '_confinedUsers'?: "confinedUsers";
