@@ -3,10 +3,12 @@ import type { Job__Output as Job } from "../proto/gen/gpumesh/v1/Job.ts";
 import { OPTIONAL_DIRECTORY } from "../model/job/describe-command.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import { call } from "./calls.ts";
-import { loading, empty } from "./controls.ts";
-import { JobLog } from "./job-log.ts";
-import { JobMetrics, metricChart } from "./job-metrics.ts";
+import { loading } from "./controls.ts";
+import { NO_CURVE } from "./curve.ts";
+import { JobCurves } from "./job-curves.ts";
+import { metricsView } from "./job-metrics.ts";
 import { linkTo } from "./links.ts";
+import { metricChart } from "./metric-chart.ts";
 import { param } from "./route.ts";
 import { table } from "./table.ts";
 import { span } from "./words.ts";
@@ -18,7 +20,7 @@ const JOBS_MAX = 8;
 
 interface Run {
   readonly job: Job;
-  readonly metrics: JobMetrics;
+  readonly metrics: JobCurves;
 }
 
 /** The jobs that the URL names: their metrics in common charts, and the properties in which they differ. */
@@ -32,9 +34,7 @@ export class ComparePage {
         .slice(0, JOBS_MAX)
         .map(async (jobId) => ({
           job: await call<Job>("GetJob", { jobId }),
-          metrics:
-            this.#runs?.find(({ job }) => job.id === jobId)?.metrics ??
-            new JobMetrics(new JobLog(() => undefined)),
+          metrics: this.#runs?.find(({ job }) => job.id === jobId)?.metrics ?? new JobCurves(),
         })),
     );
     await Promise.all(this.#runs.map(({ job, metrics }) => metrics.readOn(job)));
@@ -43,7 +43,6 @@ export class ComparePage {
   view(): ComponentChild {
     const runs = this.#runs;
     if (runs === null) return loading();
-    const charts = chartsView(runs);
     return [
       h("h1", { tabIndex: -1 }, this.title),
       chosenIds().length > JOBS_MAX &&
@@ -51,11 +50,10 @@ export class ComparePage {
       h("h2", null, "Differences"),
       h("div", { class: "comparison" }, differencesView(runs.map(({ job }) => job))),
       h("h2", null, "Metrics"),
-      charts.length === 0
-        ? empty("No metrics", "Numbers that the jobs print, such as loss=0.31, are plotted here.")
-        : h("div", { class: "charts large" }, charts),
-      runs.some(({ job, metrics }) => metrics.isPartial || job.attempts.length > 1) &&
-        h("p", { class: "quiet" }, "The charts cover only the end of each job's newest log."),
+      metricsView(
+        runs.map(({ metrics }) => metrics),
+        chartsView(runs),
+      ),
     ];
   }
 }
@@ -71,12 +69,14 @@ function chosenIds(): readonly number[] {
 /** Each chart has a line for each job, so that a job keeps its colour. */
 function chartsView(runs: readonly Run[]): readonly ComponentChild[] {
   const all = runs.map(
-    ({ metrics }) => new Map(metrics.curves.map(({ name, unit, points }) => [`${name} by ${unit}`, points])),
+    ({ metrics }) => new Map(metrics.curves.map((one) => [`${one.name} ${one.unit}`, one])),
   );
-  return [...new Set(all.flatMap((curves) => [...curves.keys()]))].map((title) =>
+  const none = { curve: NO_CURVE, repeated: [], marks: [] };
+  return [...new Map(all.flatMap((curves) => [...curves]))].map(([key, { name, unit }]) =>
     metricChart(
-      title,
-      runs.map(({ job }, nth) => ({ name: labelOf(job), points: all[nth]?.get(title) ?? [] })),
+      name,
+      unit,
+      runs.map(({ job }, nth) => ({ ...(all[nth]?.get(key) ?? none), name: labelOf(job) })),
     ),
   );
 }
@@ -90,7 +90,10 @@ function differencesView(jobs: readonly Job[]): ComponentChild {
   const columns = jobs.map((job, nth) => ({
     title: labelOf(job),
     head: linkTo("job", job.id, labelOf(job)),
-    of: (name: string) => (name === "Command" ? markWords(valuesFor(name), nth) : valuesFor(name)[nth]),
+    of: (name: string) =>
+      name === "Command"
+        ? markWords(valuesFor(name), nth)
+        : valuesFor(name)[nth] || h("span", { class: "quiet" }, "not set"),
   }));
   return table([{ title: "Property", of: (name: string) => name, look: "name" }, ...columns], names);
 }

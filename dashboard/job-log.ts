@@ -22,7 +22,7 @@ export class JobLog {
     this.#streams = new Choice("stream", ["both", "stdout", "stderr"], changed);
   }
 
-  get tails(): readonly LogTail[] {
+  get #tails(): readonly LogTail[] {
     return this.#source === null ? [] : [this.#source.stdout, this.#source.stderr];
   }
 
@@ -34,16 +34,16 @@ export class JobLog {
         new LogTail({ jobId: job.id, attempt, command, stream });
       this.#source = { attempt, command, stdout: tail("STDOUT"), stderr: tail("STDERR") };
     }
-    await Promise.all(this.tails.map((tail) => tail.readOn()));
+    await Promise.all(this.#tails.map((tail) => tail.readOn()));
   }
 
   view(job: Job): ComponentChild {
     const source = this.#source;
     const filter = param("filter");
-    const hasGap = this.tails.some((tail) => tail.hasGap);
+    const hasGap = this.#tails.some((tail) => tail.log.hasGap);
     const order = job.state === "failed" ? (["stderr", "stdout"] as const) : (["stdout", "stderr"] as const);
     const panes = order.flatMap((title) => {
-      if (!source?.[title].text || !["both", title].includes(this.#streams.value)) return [];
+      if (!source?.[title].log.offset || !["both", title].includes(this.#streams.value)) return [];
       const key = `${source.attempt} ${source.command} ${title} ${filter}`;
       return h(LogPane, { key, title, filter, lines: source[title].terminal.lines });
     });
@@ -58,11 +58,11 @@ export class JobLog {
       panes.length === 0
         ? empty("No output", "Lines appear here as the job prints them.")
         : h("div", { class: "log-panes" }, panes),
-      this.tails.some(({ mayBeTruncated }) => mayBeTruncated) &&
+      this.#tails.some(({ log }) => log.mayBeTruncated) &&
         h("p", { class: "quiet" }, "This output may lack the last lines: the node was lost or rebooted."),
       hasGap &&
         h("p", { role: "alert" }, "This output is incomplete: its beginning was dropped at the log limit."),
-      this.tails.some(({ isPartial }) => isPartial) &&
+      this.#tails.some(({ isPartial }) => isPartial) &&
         h(
           "p",
           { class: "quiet" },
@@ -74,7 +74,7 @@ export class JobLog {
 }
 
 /** Menus for the attempt and the command, where there are several. */
-export function sourceMenus(job: Job): ComponentChild {
+function sourceMenus(job: Job): ComponentChild {
   const { command, commands } = chooseSource(job);
   return [attemptMenu(job), menu("Task", commands, command)];
 }
@@ -84,7 +84,8 @@ export function attemptMenu(job: Job): ComponentChild {
   return menu("Attempt", attempts, String(chooseSource(job).attempt));
 }
 
-function menu(label: string, values: readonly string[], value: string | undefined): ComponentChild {
+/** A menu whose value is the URL's parameter with the label's name. */
+export function menu(label: string, values: readonly string[], value: string | undefined): ComponentChild {
   const onChange = (event: Event): void =>
     setParams({ [label.toLowerCase()]: (event.target as HTMLSelectElement).value });
   const options = values.map((each) => h("option", { value: each }, each));

@@ -1,57 +1,43 @@
 import { h, type ComponentChild } from "preact";
 import type { Job__Output as Job } from "../proto/gen/gpumesh/v1/Job.ts";
-import { Chart, type Series } from "./chart.ts";
 import { empty } from "./controls.ts";
-import { sourceMenus, type JobLog } from "./job-log.ts";
-import { findCurves, type Curve } from "./log-metrics.ts";
-import { short } from "./words.ts";
+import { chooseTask, JobCurves } from "./job-curves.ts";
+import { menu } from "./job-log.ts";
+import { chartMenus, metricChart } from "./metric-chart.ts";
 
 /** A chart for each metric in the job's output. */
 export class JobMetrics {
-  readonly #log: JobLog;
-  #outputs: readonly { readonly text: string; readonly curves: readonly Curve[] }[] = [];
+  readonly #curves = new JobCurves();
 
-  constructor(log: JobLog) {
-    this.#log = log;
-  }
-
-  async readOn(job: Job): Promise<void> {
-    await this.#log.readOn(job);
-    this.#outputs = this.#log.tails.map(
-      ({ text }) => this.#outputs.find((known) => known.text === text) ?? { text, curves: findCurves(text) },
-    );
-  }
-
-  get curves(): readonly Curve[] {
-    // A progress bar on stderr often repeats a metric of stdout.
-    return this.#outputs
-      .flatMap(({ curves }) => curves)
-      .filter(({ name }, nth, all) => all.findIndex((other) => other.name === name) === nth)
-      .toSorted((a, b) => a.name.localeCompare(b.name));
-  }
-
-  get isPartial(): boolean {
-    return this.#log.tails.some(({ isPartial }) => isPartial);
+  readOn(job: Job): Promise<void> {
+    return this.#curves.readOn(job);
   }
 
   view(job: Job): ComponentChild {
-    const charts = this.curves.map((curve) => metricChart(`${curve.name} by ${curve.unit}`, [curve]));
-    return [
-      h("div", { class: "job-tools" }, sourceMenus(job)),
-      charts.length === 0
-        ? empty("No metrics", "Numbers that the job prints, such as loss=0.31, are plotted here.")
-        : h("div", { class: "charts" }, charts),
-      this.isPartial && h("p", { class: "quiet" }, "The charts cover only the end of the log."),
-    ];
+    const commands = job.attempts.at(-1)?.parts.flatMap((part) => part.commands) ?? [];
+    const charts = this.#curves.curves.map((curve) => metricChart(curve.name, curve.unit, [curve]));
+    return metricsView([this.#curves], charts, menu("Task", commands, chooseTask(commands)));
   }
 }
 
-export function metricChart(title: string, lines: readonly Series[]): ComponentChild {
-  return h(Chart, {
-    key: title,
-    title,
-    lines,
-    xText: (x) => String(Number(x.toFixed(2))),
-    yText: short,
-  });
+/** The charts with their menus, and the reasons for which they may be incomplete. */
+export function metricsView(
+  jobs: readonly JobCurves[],
+  charts: readonly ComponentChild[],
+  otherMenu?: ComponentChild,
+): ComponentChild {
+  const progress = jobs.find((job) => job.progress !== "")?.progress;
+  return [
+    h(
+      "div",
+      { class: "job-tools" },
+      charts.length > 0 && chartMenus(),
+      otherMenu,
+      progress && h("span", { role: "status", class: "quiet" }, progress),
+    ),
+    [...new Set(jobs.flatMap(({ notes }) => notes))].map((note) => h("p", { class: "finding" }, note)),
+    charts.length > 0
+      ? h("div", { class: "charts large" }, charts)
+      : !progress && empty("No metrics", "Numbers that a job prints, such as loss=0.31, are plotted here."),
+  ];
 }

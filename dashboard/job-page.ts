@@ -45,7 +45,6 @@ export class JobPage {
   constructor(id: number, changed: () => void) {
     this.#id = id;
     this.#changed = changed;
-    const log = new JobLog(changed);
     const why = replyPanel(
       () => call<Explanation>("ExplainJob", { jobId: id }),
       (reply) => adviceView(reply, changed),
@@ -53,8 +52,8 @@ export class JobPage {
     this.#tabs = [
       { title: "Tasks", isFor: ({ array }) => array !== null, panel: new ArrayTasks() },
       { title: "Why it waits", isFor: ({ state }) => state === "queued", panel: why },
-      { title: "Log", isFor: wasPlaced, panel: log },
-      { title: "Metrics", isFor: wasPlaced, panel: new JobMetrics(log) },
+      { title: "Log", isFor: wasPlaced, panel: new JobLog(changed) },
+      { title: "Metrics", isFor: wasPlaced, panel: new JobMetrics() },
       { title: "GPUs", isFor: wasPlaced, panel: new JobUsage() },
       { title: "Files", isFor: wasPlaced, panel: new JobFiles(id, changed) },
       { title: "Attempts", isFor: wasPlaced, panel: { view: attemptsView } },

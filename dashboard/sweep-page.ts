@@ -5,14 +5,16 @@ import type { Sweep__Output as Sweep } from "../proto/gen/gpumesh/v1/Sweep.ts";
 import { actionButton, type Action } from "./actions.ts";
 import { ago } from "./amounts.ts";
 import { call } from "./calls.ts";
-import { loading } from "./controls.ts";
+import { filterBox, loading } from "./controls.ts";
 import { titleBar } from "./choice.ts";
 import { JobFiles } from "./job-files.ts";
 import { LearningCurves } from "./learning-curves.ts";
 import { linkTo, withLinks } from "./links.ts";
+import { chartMenus } from "./metric-chart.ts";
 import { parallelCoordinates } from "./parallel-coordinates.ts";
 import { sweepProgress } from "./progress.ts";
 import { facts } from "./table.ts";
+import { pickedTrials, selectionBar } from "./trial-selection.ts";
 import { trialTable } from "./trial-table.ts";
 import { metricText } from "./trials.ts";
 import { count, parametersOf } from "./words.ts";
@@ -41,13 +43,14 @@ export class SweepPage {
       call<Sweep>("GetSweep", { sweepId, ranked: TRIALS_MAX }),
       call<JobList>("ListJobs", { sweepId, limit: TRIALS_MAX }),
     ]);
-    await Promise.all([this.#curves.readOn(this.#sweep.ranking), this.#readBest(this.#sweep)]);
+    await Promise.all([this.#curves.readOn(plottedTrials(this.#sweep)), this.#readBest(this.#sweep)]);
   }
 
   view(): ComponentChild {
     const sweep = this.#sweep;
     if (sweep === null) return loading();
     const { metric, ranking, warning } = sweep;
+    const plotted = plottedTrials(sweep);
     const { jobs, more } = this.#trials;
     return [
       titleBar(
@@ -61,12 +64,15 @@ export class SweepPage {
         { class: "sweep-cards" },
         metric && this.#bestCard(metric.name),
         progressCard(sweep),
-        metric && [this.#curves.view(metric.name, ranking), parallelCoordinates(metric.name, ranking)],
+        metric && [this.#curves.view(metric.name, plotted), parallelCoordinates(metric.name, ranking)],
       ),
+      metric && plotted.length > 0 && h("div", { class: "list-tools" }, chartMenus()),
       h("h2", null, "Trials"),
+      h("div", { class: "list-tools" }, filterBox("q", "Filter by name, ID, state or parameter")),
       trialTable(sweep, jobs),
       more > 0 &&
         h("p", { class: "quiet" }, `Only the ${metric ? "best and the " : ""}newest trials are shown.`),
+      selectionBar(),
     ];
   }
 
@@ -93,6 +99,12 @@ export class SweepPage {
       files.resultsView(),
     );
   }
+}
+
+/** The ticked trials, or else all that have a value. */
+function plottedTrials({ ranking }: Sweep): Sweep["ranking"] {
+  const picked = pickedTrials();
+  return picked.size === 0 ? ranking : ranking.filter(({ jobId }) => picked.has(jobId));
 }
 
 function card(title: ComponentChild, ...content: readonly ComponentChild[]): ComponentChild {

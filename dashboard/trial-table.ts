@@ -2,16 +2,18 @@ import { h, type ComponentChild } from "preact";
 import type { Job__Output as Job } from "../proto/gen/gpumesh/v1/Job.ts";
 import type { RankedTrial__Output as RankedTrial } from "../proto/gen/gpumesh/v1/RankedTrial.ts";
 import type { Sweep__Output as Sweep } from "../proto/gen/gpumesh/v1/Sweep.ts";
+import { empty } from "./controls.ts";
 import { reasonLine, stateMark } from "./job-table.ts";
 import { linkTo } from "./links.ts";
 import { param } from "./route.ts";
 import { table, type Column } from "./table.ts";
+import { trialCheckbox } from "./trial-selection.ts";
 import { compareValues, metricText, parameterDimensions, type Dimension } from "./trials.ts";
-import { span } from "./words.ts";
+import { hasWords, parametersOf, span } from "./words.ts";
 
 type TrialColumn = Column<RankedTrial> & { readonly value?: Dimension["of"] };
 
-/** The ranked trials and then the other jobs, unless the URL names a column to sort by. */
+/** The ranked trials and then the other jobs, unless the URL names a column to sort by. Its `q` filters them. */
 export function trialTable(sweep: Sweep, jobs: readonly Job[]): ComponentChild {
   const ranked = new Set(sweep.ranking.map(({ jobId }) => jobId));
   const others = jobs
@@ -22,7 +24,14 @@ export function trialTable(sweep: Sweep, jobs: readonly Job[]): ComponentChild {
   const sort = param("sort");
   const value = columns.find(({ sortKey }) => sortKey === sort.replace(/^-/, ""))?.value;
   if (value) trials.sort((a, b) => compareValues(value(a), value(b), sort.startsWith("-") ? -1 : 1));
-  return h("div", { class: "list" }, table(columns, trials, { sort, keyOf: ({ jobId }) => jobId }));
+  const shown = trials.filter((trial) => hasWords(searchedText(trial), param("q")));
+  if (shown.length === 0 && param("q") !== "")
+    return empty("No trials match", "Try a part of a name, or lr=0.01.");
+  return h("div", { class: "list" }, table(columns, shown, { sort, keyOf: ({ jobId }) => jobId }));
+}
+
+function searchedText(trial: RankedTrial): string {
+  return [trial.jobId, trial.name, stateOf(trial), trial.trial && parametersOf(trial.trial)].join(" ");
 }
 
 function columnsFor(
@@ -45,11 +54,17 @@ function columnsFor(
     : [];
   return [
     {
+      title: "Select",
+      head: h("span", { class: "unseen" }, "Select"),
+      of: ({ jobId }) => trialCheckbox(jobId),
+    },
+    {
       title: "Job",
       of: ({ jobId }) => [linkTo("job", jobId), jobId === bestJobId && h("small", { class: "tag" }, "best")],
       sortKey: "id",
       value: ({ jobId }) => String(jobId),
     },
+    { title: "Name", of: ({ name }) => name, look: "name" },
     { title: "State", of: (trial) => stateMark({ state: stateOf(trial) }), sortKey: "state", value: stateOf },
     ...results,
     ...parameterDimensions(trials).map(({ title, of }): TrialColumn => ({
