@@ -67,6 +67,7 @@ const API_CALLS = {
   GrantJobFiles: { role: "reader", scope: { jobId: "job" }, route: "local", tokens: false },
   AwaitCheckpoint: { role: "reader", scope: { jobId: "job" } },
   ExplainJob: { role: "reader", scope: { jobId: "job" }, dashboard: true },
+  PlanCancel: { role: "reader", scope: { jobId: "job" }, dashboard: true },
   GetResumeTest: { role: "reader", scope: { jobId: "job" } },
   PlanJob: { role: "reader", scope: "handler" },
   ParseFile: { role: "reader", scope: "shared" },

@@ -8,7 +8,7 @@ import type { Store } from "../state-store/store.ts";
 
 const CHECK_INTERVAL_MS = 250;
 /** The name under which the mesh drains nodes that their cloud takes away or restarts. */
-const DRAINER = "gpumesh";
+export const DRAINER = "gpumesh";
 
 export interface EvictionsOptions {
   readonly store: Store;

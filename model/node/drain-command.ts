@@ -1,4 +1,5 @@
 import type { NodeId, PoolId } from "../ids.ts";
+import type { Drain } from "./node.ts";
 import type { Reservation } from "./reservation.ts";
 
 /** The nodes take no new work, all of them from the same instant on. */
@@ -12,6 +13,8 @@ export interface DrainNodes {
   readonly reason: string;
   /** When jobs that still run there are moved (Unix ms); null lets them finish. */
   readonly deadline: number | null;
+  /** If absent, a drained node keeps its scope. */
+  readonly scope?: NonNullable<Drain["scope"]>;
   /** The mesh makes no machines for this pool either. Only for pools with a plan. */
   readonly pool?: PoolId;
 }

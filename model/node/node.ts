@@ -123,6 +123,8 @@ export interface Drain {
   readonly reason: string;
   /** When gangs that still run there end and are placed again; null lets them finish. */
   readonly deadline: number | null;
+  /** Whether the operator named the node or its pool. Absent before format 10, and in the drains that the mesh begins. */
+  readonly scope?: "node" | "pool";
 }
 
 /** An operator removes the node from the mesh. */

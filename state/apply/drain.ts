@@ -94,9 +94,9 @@ function whyAway(state: State, job: JobRecord, at: number): string | null {
 }
 
 /** A new deadline for a drained node may come without a reason. It then keeps the earlier reason. */
-function drainOf(before: Drain | null, { at, by, reason, deadline }: DrainNodes): Drain {
-  if (before === null) return { since: at, by, reason, deadline };
-  return { ...before, deadline, ...(reason === "" ? {} : { by, reason }) };
+function drainOf(before: Drain | null, { at, by, reason, deadline, scope }: DrainNodes): Drain {
+  const drain = { since: at, by, reason, ...before, deadline, ...(scope && { scope }) };
+  return reason === "" ? drain : { ...drain, by, reason };
 }
 
 /** Changes all of these nodes, or none if one of them cannot be changed. */

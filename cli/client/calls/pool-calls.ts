@@ -22,6 +22,11 @@ interface PoolFileOptions {
   readonly onChanges?: (changes: readonly SettingChange[]) => void;
 }
 
+interface OwnDrainListener {
+  /** Hears of each node that keeps its own drain. */
+  readonly onRemark?: (remark: string) => void;
+}
+
 export interface PoolCalls {
   /** Replaces all settings of a pool. Returns all faults of the file. If there are any, nothing changes. */
   setPool(pool: string, poolFile: string, options?: PoolFileOptions): Promise<readonly Fault[]>;
@@ -61,8 +66,11 @@ export interface PoolCalls {
     },
   ): Promise<PlanPoolReply__Output>;
   /** Drains all nodes of the pool, and has the mesh make no machines for it. Returns its nodes. */
-  drainPool(pool: string, options?: DrainOptions): Promise<readonly Node__Output[]>;
-  resumePool(pool: string, options?: { readonly requestId?: string }): Promise<readonly Node__Output[]>;
+  drainPool(pool: string, options?: DrainOptions & OwnDrainListener): Promise<readonly Node__Output[]>;
+  resumePool(
+    pool: string,
+    options?: { readonly requestId?: string } & OwnDrainListener,
+  ): Promise<readonly Node__Output[]>;
   /** Sets the programs that make machines; null removes them. */
   setProvider(
     name: string,
@@ -107,12 +115,14 @@ export function poolCalls(connection: Connection): PoolCalls {
     },
     planPoolDeletion: (pools) => connection.unary("planPoolDeletion", { pools: [...pools] }),
     planPool: (pool, job) => connection.unary("planPool", { pool, ...(job === undefined ? {} : { job }) }),
-    async drainPool(pool, { reason = "", deadlineAfterMs = 0, requestId = randomUUID() } = {}) {
+    async drainPool(pool, { reason = "", deadlineAfterMs = 0, requestId = randomUUID(), onRemark } = {}) {
       const reply = await connection.unary("drainNodes", { requestId, pool, reason, deadlineAfterMs });
+      for (const remark of reply.remarks) onRemark?.(remark);
       return reply.nodes;
     },
-    async resumePool(pool, { requestId = randomUUID() } = {}) {
+    async resumePool(pool, { requestId = randomUUID(), onRemark } = {}) {
       const reply = await connection.unary("resumeNodes", { requestId, pool });
+      for (const remark of reply.remarks) onRemark?.(remark);
       return reply.nodes;
     },
     async setProvider(name, provider, { requestId = randomUUID() } = {}) {

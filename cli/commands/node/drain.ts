@@ -6,6 +6,8 @@ import { instant } from "../../output/times.ts";
 import { visible } from "../../output/visible.ts";
 import { endOf } from "../time-flags.ts";
 
+const CLOCK_SKEW_MS = 60_000;
+
 export interface DrainFlags {
   readonly reason?: string;
   readonly deadline?: string;
@@ -97,11 +99,13 @@ export function drainOptions({ reason = "", deadline, move = false }: DrainFlags
 export function describeDrained(nodes: readonly Node[], { move = false }: DrainFlags, undo: string): string {
   const lines = nodes.map(({ name, jobs, drain }) => {
     const deadlineMs = drain?.deadlineMs ?? 0;
-    const future = move
-      ? "is stopped there"
-      : deadlineMs === 0
+    // A node that keeps its own drain keeps that deadline too. The leader's clock may be ahead.
+    const future =
+      deadlineMs === 0
         ? "finishes there"
-        : `may finish there until ${instant(deadlineMs)}, and then is stopped`;
+        : move && deadlineMs < Date.now() + CLOCK_SKEW_MS
+          ? "is stopped there"
+          : `may finish there until ${instant(deadlineMs)}, and then is stopped`;
     const left = jobs.map((id) => `job ${id} ${future}`).join("; ");
     const waiting = (drain?.waitingJobs ?? []).map(
       (id) => `; job ${id} was to start there, and now needs another node or the end of the drain`,

@@ -17,7 +17,7 @@ it("gpumesh pool plan lists the machines with their price, and sends a job file 
         { name: "gpus-1f3c-2", action: "delete", atMs: 1_800_000_000_000, reason: "no job needs it" },
         { name: "gpus-1f3c-1", action: "delete", reason: "it did not join" },
       ];
-      reply(null, { machines, trouble: "", unserved: [9, 0], pricePerHour: 0.1 });
+      reply(null, { machines, trouble: "", unserved: [9, 0], pricePerHour: 0.15, costPerHour: 0.2 });
     },
   });
   const file = join(bench.folder, "job.yaml");
@@ -32,6 +32,21 @@ it("gpumesh pool plan lists the machines with their price, and sends a job file 
   );
   await bench.run(["pool", "plan", "gpus"]);
   expect(asked).toEqual(["pool: gpus\n", undefined]);
+});
+
+it("gpumesh pool drain and resume name a node that keeps its own drain", async () => {
+  const nodes = [{ name: "n1", jobs: [7], drain: { reason: "bad riser" } }, { name: "n2" }];
+  const answer = { nodes, remarks: ["n1 keeps its own drain"] };
+  await bench.serve({
+    DrainNodes: (_, reply) => reply(null, answer),
+    ResumeNodes: (_, reply) => reply(null, answer),
+    GetStorage: (_, reply) => reply(null, {}),
+  });
+  const drained = await bench.run(["pool", "drain", "gpus", "--move"]);
+  const resumed = await bench.run(["pool", "resume", "gpus"]);
+  expect(drained.stdout).toContain("job 7 finishes there");
+  expect(resumed.stdout).toContain("still drained: 1 of its 2 nodes");
+  for (const { stderr } of [drained, resumed]) expect(stderr).toContain("n1 keeps its own drain");
 });
 
 it("gpumesh pool drain and resume concern all nodes of the pool", async () => {

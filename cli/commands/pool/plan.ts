@@ -1,6 +1,7 @@
+import { describePrice } from "../../../model/text/prices.ts";
 import type { Command } from "commander";
 import type { PlanPoolReply__Output } from "../../../proto/gen/gpumesh/v1/PlanPoolReply.ts";
-import { present, withMesh, type Bind } from "../../cli.ts";
+import { note, present, withMesh, type Bind } from "../../cli.ts";
 import { EXIT } from "../../exit-code.ts";
 import { table } from "../../output/table.ts";
 import { instant } from "../../output/times.ts";
@@ -44,7 +45,7 @@ export function addPlanCommands(group: Command, bind: Bind): void {
   bind<DrainFlags>(addDrainFlags(drain), async (cli, options, [pool = ""]) => {
     const asked = drainOptions(options);
     return withMesh(cli, options, async (mesh) => {
-      const nodes = await mesh.drainPool(pool, asked);
+      const nodes = await mesh.drainPool(pool, { ...asked, onRemark: (text) => note(cli, visible(text)) });
       await present(cli, options, { nodes }, () => describeDrained(nodes, options, `pool resume ${pool}`));
       await warnOfCheckpoints(cli, mesh, nodes);
       return EXIT.ok;
@@ -55,15 +56,20 @@ export function addPlanCommands(group: Command, bind: Bind): void {
     named("resume", "resume a pool after a drain or after failed machines"),
     async (cli, options, [pool = ""]) =>
       withMesh(cli, options, async (mesh) => {
-        const nodes = await mesh.resumePool(pool);
-        await present(cli, options, { nodes }, () => visible(`pool ${pool} takes jobs again`) + "\n");
+        const nodes = await mesh.resumePool(pool, { onRemark: (text) => note(cli, visible(text)) });
+        const drained = nodes.filter((node) => node.drain !== null).length;
+        const outcome =
+          drained === 0
+            ? "takes jobs again"
+            : `is resumed; still drained: ${drained} of its ${nodes.length} nodes`;
+        await present(cli, options, { nodes }, () => visible(`pool ${pool} ${outcome}`) + "\n");
         return EXIT.ok;
       }),
   );
 }
 
 function describeScalingPlan(pool: string, scalingPlan: PlanPoolReply__Output, width: number): string {
-  const { machines, trouble, unserved, pricePerHour } = scalingPlan;
+  const { machines, trouble, unserved, costPerHour } = scalingPlan;
   const rows = machines.map(({ name, spot, action, atMs, reason }) => [
     atMs === 0 ? action : `${action} at ${instant(atMs)}`,
     name,
@@ -72,8 +78,7 @@ function describeScalingPlan(pool: string, scalingPlan: PlanPoolReply__Output, w
   ]);
   const ordered = machines.filter(({ action }) => action === "order").length;
   const going = machines.filter(({ action, atMs }) => action === "delete" && atMs === 0).length;
-  const price =
-    pricePerHour === undefined ? "" : `, for ${money((machines.length - going) * pricePerHour)} per hour`;
+  const price = costPerHour === undefined ? "" : `, for ${describePrice(costPerHour)}`;
   const lines = [
     `pool ${pool} has ${counted(machines.length - ordered)}, and would have ${machines.length - going}${price}`,
     ...(trouble === "" ? [] : [trouble]),
@@ -88,8 +93,3 @@ function describeScalingPlan(pool: string, scalingPlan: PlanPoolReply__Output, w
 }
 
 const counted = (number: number): string => `${number} machine${number === 1 ? "" : "s"}`;
-
-/** At most four digits after the point, and none that says nothing. */
-function money(amount: number): string {
-  return String(Number(amount.toFixed(4)));
-}

@@ -15,6 +15,7 @@ import { lastMemberId, memberId, type JobArray } from "../../../model/job/job-ar
 import { isLive, type SpecSummary, type JobSummary } from "../../../model/job/job.ts";
 import type { CancelJobReply } from "../../../proto/gen/gpumesh/v1/CancelJobReply.ts";
 import type { CancelJobRequest__Output } from "../../../proto/gen/gpumesh/v1/CancelJobRequest.ts";
+import type { CancelPlan } from "../../../proto/gen/gpumesh/v1/CancelPlan.ts";
 import type { GetJobRequest__Output } from "../../../proto/gen/gpumesh/v1/GetJobRequest.ts";
 import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import type { ListJobsReply } from "../../../proto/gen/gpumesh/v1/ListJobsReply.ts";
@@ -79,6 +80,11 @@ export async function cancelJob(
   await resultOf(store.propose({ ...command, ...(now && { now }), ...(onlyQueued && { onlyQueued }) }));
   const late = ending ?? explainEnding(store.view().job(job));
   return { ...reply, ...defined({ tooLate: late?.text }) };
+}
+
+export async function planCancel(context: ApiContext, request: GetJobRequest__Output): Promise<CancelPlan> {
+  const view = (await freshStore(context)).view();
+  return defined({ remark: describeDoomed(view, jobId(request.jobId), false) });
 }
 
 async function cancelSweep(

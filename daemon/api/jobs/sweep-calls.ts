@@ -21,6 +21,7 @@ import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, freshStore, resultOf, storeOf } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { authorizeUploads } from "../data/authorize-upload.ts";
+import { describeDoomed } from "../../../scheduler/explain/doomed-jobs.ts";
 import { remarkOnLoss } from "../middleware/ownership.ts";
 import {
   checkUploadsKept,
@@ -186,8 +187,12 @@ export async function stopSweep(
   request: ChangeSweepRequest__Output,
   by: Principal,
 ): Promise<Sweep> {
-  const remark = remarkOnLoss(storeOf(context).view(), by, jobId(request.sweepId), context.now());
-  return { ...(await change(context, request, "stopSweep", by)), ...remark };
+  const [view, id] = [storeOf(context).view(), jobId(request.sweepId)];
+  const remark = joinWarnings(
+    remarkOnLoss(view, by, id, context.now()).remark,
+    describeDoomed(view, id, false),
+  );
+  return { ...(await change(context, request, "stopSweep", by)), ...(remark !== undefined && { remark }) };
 }
 
 export async function resubmitSweep(

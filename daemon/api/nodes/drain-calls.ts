@@ -1,5 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import { unknownName } from "../../../jobfile/nearest-name.ts";
+import { isFrozen } from "../../../migration/frozen.ts";
 import type { DrainNodes } from "../../../model/node/drain-command.ts";
 import { nodeId, poolId, type NodeId } from "../../../model/ids.ts";
 import type { ClearNodesRequest__Output } from "../../../proto/gen/gpumesh/v1/ClearNodesRequest.ts";
@@ -11,8 +12,10 @@ import type { Principal } from "../../../model/users/principal.ts";
 import type { Store } from "../../state-store/store.ts";
 import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, freshStore, resultOf } from "../api-context.ts";
+import { DRAINER } from "../../leader/evictions.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { consensusOf } from "./mesh-calls.ts";
+import { findPoolDrain, type PoolDrain } from "./pool-drain.ts";
 import { presentNode } from "./present-mesh.ts";
 
 const NODES_MAX = 1_000;
@@ -31,12 +34,23 @@ export async function drainNodes(
   if (deadlineAfterMs < 0 || deadlineAfterMs > DEADLINE_AFTER_MAX_MS)
     throw invalid(`deadline_after_ms is ${deadlineAfterMs} ms; it must be 0 to 30 days`);
   const store = await freshStore(context);
-  const { nodes, ...pool } = nodesMeant(store, request);
+  const { nodes, drainedAlone, ...pool } = nodesMeant(store, request);
+  // The drain for a cloud's notice ends with the notice, so it cannot stand for the pool's.
+  const kept = drainedAlone.filter(({ drain }) => drain.by !== DRAINER);
+  const { mesh } = store.view();
+  const scope = request.pool === "" ? "node" : "pool";
   const at = context.now();
   const deadline = deadlineAfterMs === 0 ? null : at + deadlineAfterMs;
-  const asked = { requestId, nodes, by: user.name, reason, deadline, ...pool };
-  await resultOf(store.propose({ kind: "drainNodes", at, ...asked }));
-  return { nodes: asTheyAre(context, store, nodes) };
+  const asked = { requestId, nodes: exclude(nodes, kept), by: user.name, reason, deadline, ...pool };
+  await resultOf(
+    store.propose({ kind: "drainNodes", at, ...asked, ...(mesh && !isFrozen(mesh) && { scope }) }),
+  );
+  return {
+    nodes: asTheyAre(context, store, nodes),
+    remarks: kept.map(
+      (node) => `${describeOwnDrain(node)}; to move its jobs: gpumesh node drain ${node.id} --move`,
+    ),
+  };
 }
 
 export async function resumeNodes(
@@ -46,9 +60,15 @@ export async function resumeNodes(
   const { requestId } = request;
   checkRequestId(requestId);
   const store = await freshStore(context);
-  const { nodes, ...pool } = nodesMeant(store, request);
-  await resultOf(store.propose({ kind: "resumeNodes", at: context.now(), requestId, nodes, ...pool }));
-  return { nodes: asTheyAre(context, store, nodes) };
+  const { nodes, drainedAlone, ...pool } = nodesMeant(store, request);
+  const asked = { requestId, nodes: exclude(nodes, drainedAlone), ...pool };
+  await resultOf(store.propose({ kind: "resumeNodes", at: context.now(), ...asked }));
+  return {
+    nodes: asTheyAre(context, store, nodes),
+    remarks: drainedAlone.map(
+      (node) => `${describeOwnDrain(node)}; to end it: gpumesh node resume ${node.id}`,
+    ),
+  };
 }
 
 export async function clearNodes(
@@ -70,20 +90,33 @@ export async function clearNodes(
   return { nodes: asTheyAre(context, store, nodes) };
 }
 
+interface Target extends Pick<DrainNodes, "nodes" | "pool"> {
+  /** Those of a pool's nodes that have their own drain. */
+  readonly drainedAlone: PoolDrain["drainedAlone"];
+}
+
+function exclude(nodes: readonly NodeId[], kept: Target["drainedAlone"]): readonly NodeId[] {
+  return [...new Set(nodes).difference(new Set(kept.map(({ id }) => id)))];
+}
+
+function describeOwnDrain({ id, drain: { by, reason } }: Target["drainedAlone"][number]): string {
+  return `${id} keeps its own drain (by ${by}${reason === "" ? "" : `: ${reason}`})`;
+}
+
 /** The nodes of a request that names them, or their pool. */
 function nodesMeant(
   store: Store,
   request: { readonly nodes: readonly string[]; readonly pool: string },
-): Pick<DrainNodes, "nodes" | "pool"> {
-  if (request.pool === "") return { nodes: knownNodes(store, request.nodes) };
+): Target {
+  if (request.pool === "") return { nodes: knownNodes(store, request.nodes), drainedAlone: [] };
   if (request.nodes.length > 0) throw invalid("give nodes or a pool, not both");
   const { nodes, cloud } = store.view();
   const pool = poolId(request.pool);
-  const own = [...nodes.values()]
-    .filter(({ facts, leaving, leftBehindAt }) => facts?.pool === pool && !leaving && leftBehindAt === null)
-    .map(({ id }) => id);
-  if (cloud.plans.has(pool)) return { nodes: own, pool };
-  if (own.length > 0) return { nodes: own };
+  const all = [...nodes.values()].filter(({ facts }) => facts?.pool === pool);
+  const { members, drainedAlone } = findPoolDrain(all, cloud.plans.get(pool));
+  const target = { nodes: members.map(({ id }) => id), drainedAlone };
+  if (cloud.plans.has(pool)) return { ...target, pool };
+  if (members.length > 0) return target;
   const pools = [...nodes.values()].flatMap(({ facts }) => facts?.pool ?? []);
   const known = [...new Set([...pools, ...cloud.plans.keys()])].toSorted();
   throw new CallError(status.NOT_FOUND, unknownName("pool", pool, known));

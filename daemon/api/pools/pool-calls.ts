@@ -1,11 +1,13 @@
 import { poolId, type PoolId } from "../../../model/ids.ts";
 import { describeLimits, fairPreemptionOf } from "../../../model/pool/pool-rules.ts";
 import { orderOf } from "../../../model/queueing/need.ts";
-import { isReady, type NodeRecord } from "../../../model/node/node.ts";
+import { conditionOf } from "../../../model/node/node-condition.ts";
+import type { NodeRecord } from "../../../model/node/node.ts";
 import type { ListPoolsReply } from "../../../proto/gen/gpumesh/v1/ListPoolsReply.ts";
 import type { ListPoolsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListPoolsRequest.ts";
 import { seenBy, type Principal } from "../../../model/users/principal.ts";
 import { freshStore, type ApiContext } from "../api-context.ts";
+import { findPoolDrain } from "../nodes/pool-drain.ts";
 import { presentPlan } from "./plan-calls.ts";
 import { gpuIndexesOn } from "../../../state/nodes/held-gpus.ts";
 import { Visibility } from "../../../state/visibility.ts";
@@ -46,7 +48,7 @@ export async function listPools(
         return {
           name,
           nodes: own.length,
-          ready: own.filter(isReady).length,
+          ready: own.filter((node) => conditionOf(node, false).state === "idle").length,
           gpus: own.reduce((sum, { facts }) => sum + (facts?.inventory.gpus.length ?? 0), 0),
           gpusUsed: own.reduce((sum, node) => sum + gpusUsed(node), 0),
           setupTask: settings?.setupTask?.commandLine ?? "",
@@ -54,6 +56,7 @@ export async function listPools(
           volumes: (settings?.volumes ?? []).map(({ path }) => path),
           variables: [...listPoolVariables(mesh, name)],
           expandsSecrets: mesh !== null && !isFrozen(mesh),
+          drained: findPoolDrain(own, cloud.plans.get(name)).isDrained,
           order: orderOf(mesh, name),
           ...(settings?.rules && {
             defaultsJson: JSON.stringify(settings.rules.defaults),

@@ -10,6 +10,7 @@ import type { BeginCaRotationRequest as _gpumesh_v1_BeginCaRotationRequest, Begi
 import type { CaRotation as _gpumesh_v1_CaRotation, CaRotation__Output as _gpumesh_v1_CaRotation__Output } from '../../gpumesh/v1/CaRotation.ts';
 import type { CancelJobReply as _gpumesh_v1_CancelJobReply, CancelJobReply__Output as _gpumesh_v1_CancelJobReply__Output } from '../../gpumesh/v1/CancelJobReply.ts';
 import type { CancelJobRequest as _gpumesh_v1_CancelJobRequest, CancelJobRequest__Output as _gpumesh_v1_CancelJobRequest__Output } from '../../gpumesh/v1/CancelJobRequest.ts';
+import type { CancelPlan as _gpumesh_v1_CancelPlan, CancelPlan__Output as _gpumesh_v1_CancelPlan__Output } from '../../gpumesh/v1/CancelPlan.ts';
 import type { ChangeJobReply as _gpumesh_v1_ChangeJobReply, ChangeJobReply__Output as _gpumesh_v1_ChangeJobReply__Output } from '../../gpumesh/v1/ChangeJobReply.ts';
 import type { ChangeJobRequest as _gpumesh_v1_ChangeJobRequest, ChangeJobRequest__Output as _gpumesh_v1_ChangeJobRequest__Output } from '../../gpumesh/v1/ChangeJobRequest.ts';
 import type { ChangePoolReply as _gpumesh_v1_ChangePoolReply, ChangePoolReply__Output as _gpumesh_v1_ChangePoolReply__Output } from '../../gpumesh/v1/ChangePoolReply.ts';
@@ -1081,6 +1082,21 @@ export interface ApiClient extends grpc.Client {
   parseFile(argument: _gpumesh_v1_ParseFileRequest, callback: grpc.requestCallback<_gpumesh_v1_ParsedFile__Output>): grpc.ClientUnaryCall;
   
   /**
+   * Names the waiting jobs that CancelJob would cancel too. It changes nothing.
+   */
+  PlanCancel(argument: _gpumesh_v1_GetJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_CancelPlan__Output>): grpc.ClientUnaryCall;
+  PlanCancel(argument: _gpumesh_v1_GetJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_CancelPlan__Output>): grpc.ClientUnaryCall;
+  PlanCancel(argument: _gpumesh_v1_GetJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_CancelPlan__Output>): grpc.ClientUnaryCall;
+  PlanCancel(argument: _gpumesh_v1_GetJobRequest, callback: grpc.requestCallback<_gpumesh_v1_CancelPlan__Output>): grpc.ClientUnaryCall;
+  /**
+   * Names the waiting jobs that CancelJob would cancel too. It changes nothing.
+   */
+  planCancel(argument: _gpumesh_v1_GetJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_CancelPlan__Output>): grpc.ClientUnaryCall;
+  planCancel(argument: _gpumesh_v1_GetJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_CancelPlan__Output>): grpc.ClientUnaryCall;
+  planCancel(argument: _gpumesh_v1_GetJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_CancelPlan__Output>): grpc.ClientUnaryCall;
+  planCancel(argument: _gpumesh_v1_GetJobRequest, callback: grpc.requestCallback<_gpumesh_v1_CancelPlan__Output>): grpc.ClientUnaryCall;
+  
+  /**
    * Explains what would happen to a job if it were submitted now. Nothing is queued.
    */
   PlanJob(argument: _gpumesh_v1_SubmitJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Explanation__Output>): grpc.ClientUnaryCall;
@@ -2065,6 +2081,11 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   ParseFile: grpc.handleUnaryCall<_gpumesh_v1_ParseFileRequest__Output, _gpumesh_v1_ParsedFile>;
   
   /**
+   * Names the waiting jobs that CancelJob would cancel too. It changes nothing.
+   */
+  PlanCancel: grpc.handleUnaryCall<_gpumesh_v1_GetJobRequest__Output, _gpumesh_v1_CancelPlan>;
+  
+  /**
    * Explains what would happen to a job if it were submitted now. Nothing is queued.
    */
   PlanJob: grpc.handleUnaryCall<_gpumesh_v1_SubmitJobRequest__Output, _gpumesh_v1_Explanation>;
@@ -2367,6 +2388,7 @@ export interface ApiDefinition extends grpc.ServiceDefinition {
   NoteCheckpoint: MethodDefinition<_gpumesh_v1_NoteCheckpointRequest, _gpumesh_v1_NoteCheckpointReply, _gpumesh_v1_NoteCheckpointRequest__Output, _gpumesh_v1_NoteCheckpointReply__Output>
   OpenLink: MethodDefinition<_gpumesh_v1_OpenLinkRequest, _gpumesh_v1_OpenLinkReply, _gpumesh_v1_OpenLinkRequest__Output, _gpumesh_v1_OpenLinkReply__Output>
   ParseFile: MethodDefinition<_gpumesh_v1_ParseFileRequest, _gpumesh_v1_ParsedFile, _gpumesh_v1_ParseFileRequest__Output, _gpumesh_v1_ParsedFile__Output>
+  PlanCancel: MethodDefinition<_gpumesh_v1_GetJobRequest, _gpumesh_v1_CancelPlan, _gpumesh_v1_GetJobRequest__Output, _gpumesh_v1_CancelPlan__Output>
   PlanJob: MethodDefinition<_gpumesh_v1_SubmitJobRequest, _gpumesh_v1_Explanation, _gpumesh_v1_SubmitJobRequest__Output, _gpumesh_v1_Explanation__Output>
   PlanPool: MethodDefinition<_gpumesh_v1_PlanPoolRequest, _gpumesh_v1_PlanPoolReply, _gpumesh_v1_PlanPoolRequest__Output, _gpumesh_v1_PlanPoolReply__Output>
   PlanPoolDeletion: MethodDefinition<_gpumesh_v1_PlanPoolDeletionRequest, _gpumesh_v1_PlanPoolDeletionReply, _gpumesh_v1_PlanPoolDeletionRequest__Output, _gpumesh_v1_PlanPoolDeletionReply__Output>

@@ -22,6 +22,7 @@ export interface DrainNodesRequest {
   'deadlineAfterMs'?: (number | string | Long);
   /**
    * Drains all nodes of this pool instead. The mesh makes no machines for it, and takes away those that no job uses.
+   * A node keeps its own drain, and the reply has a remark for it.
    */
   'pool'?: (string);
 }
@@ -46,6 +47,7 @@ export interface DrainNodesRequest__Output {
   'deadlineAfterMs': (number);
   /**
    * Drains all nodes of this pool instead. The mesh makes no machines for it, and takes away those that no job uses.
+   * A node keeps its own drain, and the reply has a remark for it.
    */
   'pool': (string);
 }

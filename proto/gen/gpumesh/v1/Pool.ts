@@ -67,12 +67,22 @@ export interface Pool {
    * Its jobs may have secrets with `expand`. False until a rolling upgrade has ended.
    */
   'expandsSecrets'?: (boolean);
+  /**
+   * The pool has a drain that ResumeNodes ends. The own drains of its nodes do not count.
+   */
+  'drained'?: (boolean);
+  /**
+   * Of its present machines, each at the price of its kind and choice. Absent if a price is not known.
+   */
+  'costPerHour'?: (number | string);
   '_gpusUsed'?: "gpusUsed";
   '_defaultsJson'?: "defaultsJson";
   '_limits'?: "limits";
   '_preemption'?: "preemption";
   '_minRunSeconds'?: "minRunSeconds";
   '_busyGpus'?: "busyGpus";
+  '_drained'?: "drained";
+  '_costPerHour'?: "costPerHour";
 }
 
 export interface Pool__Output {
@@ -138,10 +148,20 @@ export interface Pool__Output {
    * Its jobs may have secrets with `expand`. False until a rolling upgrade has ended.
    */
   'expandsSecrets': (boolean);
+  /**
+   * The pool has a drain that ResumeNodes ends. The own drains of its nodes do not count.
+   */
+  'drained'?: (boolean);
+  /**
+   * Of its present machines, each at the price of its kind and choice. Absent if a price is not known.
+   */
+  'costPerHour'?: (number);
   '_gpusUsed'?: "gpusUsed";
   '_defaultsJson'?: "defaultsJson";
   '_limits'?: "limits";
   '_preemption'?: "preemption";
   '_minRunSeconds'?: "minRunSeconds";
   '_busyGpus'?: "busyGpus";
+  '_drained'?: "drained";
+  '_costPerHour'?: "costPerHour";
 }

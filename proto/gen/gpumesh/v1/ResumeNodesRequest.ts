@@ -11,7 +11,7 @@ export interface ResumeNodesRequest {
    */
   'nodes'?: (string)[];
   /**
-   * Ends the drain of this pool and of all its nodes instead.
+   * Ends the drain of this pool instead. A node keeps its own drain, and the reply has a remark for it.
    */
   'pool'?: (string);
 }
@@ -26,7 +26,7 @@ export interface ResumeNodesRequest__Output {
    */
   'nodes': (string)[];
   /**
-   * Ends the drain of this pool and of all its nodes instead.
+   * Ends the drain of this pool instead. A node keeps its own drain, and the reply has a remark for it.
    */
   'pool': (string);
 }

@@ -1,0 +1,97 @@
+import { randomUUID } from "node:crypto";
+import { beforeEach, describe, expect, it } from "vitest";
+import { FORMAT } from "../../../model/format.ts";
+import { nodeId } from "../../../model/ids.ts";
+import type { ListNodesReply } from "../../../proto/gen/gpumesh/v1/ListNodesReply.ts";
+import type { State } from "../../../state/state.ts";
+import { hashSecret } from "../../security/join-token.ts";
+import type { MemoryStore } from "../../state-store/testing/memory-store.ts";
+import type { ApiContext } from "../api-context.ts";
+import { caller, contextOf, machine, NOW, propose, SECRET, storeOfMesh } from "../api.fixture.ts";
+import { listPools } from "../pools/pool-calls.ts";
+import { drainNodes, resumeNodes } from "./drain-calls.ts";
+
+let store: MemoryStore;
+let context: ApiContext;
+
+beforeEach(async () => {
+  store = await storeOfMesh();
+  let now = NOW;
+  context = { ...contextOf(store), now: () => now++ };
+  const admission = { tokenId: "t1", secretHash: hashSecret(SECRET), requestId: "admit-two" };
+  await propose(store, { kind: "admitNode", at: NOW, node: nodeId("two"), ...admission });
+  await propose(store, { kind: "registerNode", at: NOW, facts: machine("two") });
+});
+
+const POOL = { nodes: [], pool: "default" };
+const ONE = { nodes: ["one"], pool: "" };
+
+function drain(target: typeof ONE, reason: string, deadlineAfterMs = 0): Promise<ListNodesReply> {
+  return drainNodes(context, { ...target, requestId: randomUUID(), reason, deadlineAfterMs }, caller("ann"));
+}
+
+function resume(target: typeof ONE): Promise<ListNodesReply> {
+  return resumeNodes(context, { ...target, requestId: randomUUID() });
+}
+
+function setFormat(format: number): void {
+  const state = store.view() as State;
+  if (state.mesh) state.setMesh({ ...state.mesh, format });
+}
+
+async function isPoolDrained(): Promise<boolean | undefined> {
+  return (await listPools(context, {}, caller("ann"))).pools?.[0]?.drained;
+}
+
+describe.each([
+  ["in this format", FORMAT, FORMAT, FORMAT],
+  ["during an upgrade", 9, 9, 9],
+  ["if the node was drained before the upgrade", 9, FORMAT, FORMAT],
+  ["if both were drained before the upgrade", 9, 9, FORMAT],
+])("%s", (_, atNodeDrain, atPoolDrain, atResume) => {
+  it("a pool's drain and resume leave a node's own drain alone, and say so", async () => {
+    setFormat(atNodeDrain);
+    await drain(ONE, "bad riser");
+    expect(await isPoolDrained()).toBe(false);
+    setFormat(atPoolDrain);
+    await drain(POOL, "power cut");
+    const own = { name: "one", drain: { reason: "bad riser", deadlineMs: 0 } };
+    expect(await drain(POOL, "", 1)).toMatchObject({
+      nodes: [own, { name: "two", drain: { reason: "power cut", deadlineMs: expect.any(Number) as number } }],
+      remarks: [expect.stringMatching(/^one .*bad riser.*gpumesh node drain one/)],
+    });
+    setFormat(atResume);
+    expect(await isPoolDrained()).toBe(true);
+    expect(await resume(POOL)).toMatchObject({
+      nodes: [own, { name: "two", drain: null }],
+      remarks: [expect.stringMatching(/^one .*bad riser.*gpumesh node resume one$/)],
+    });
+    expect((await resume(POOL)).nodes?.[0]).toMatchObject(own);
+    expect(await isPoolDrained()).toBe(false);
+  });
+});
+
+it("a node that is drained during its pool's drain stays drained", async () => {
+  await drain(POOL, "power cut");
+  await drain(ONE, "bad riser");
+  expect((await resume(POOL)).nodes).toMatchObject([{ drain: { reason: "bad riser" } }, { drain: null }]);
+});
+
+it("a pool whose nodes all have their own drain has none to end", async () => {
+  await drain({ nodes: ["one", "two"], pool: "" }, "bad riser");
+  await drain(POOL, "");
+  expect((await resume(POOL)).remarks).toHaveLength(2);
+});
+
+it("a pool resumes its other nodes after one was resumed alone", async () => {
+  await drain(POOL, "");
+  await resume(ONE);
+  expect((await resume(POOL)).nodes).toMatchObject([{ drain: null }, { drain: null }]);
+});
+
+it("a cloud's notice that brings the deadline forward leaves the drain the pool's", async () => {
+  await drain(POOL, "");
+  const notice = { requestId: "eviction", nodes: [nodeId("one")], by: "ann", reason: "", deadline: NOW + 30 };
+  await propose(store, { kind: "drainNodes", at: NOW, ...notice });
+  expect((await resume(POOL)).nodes).toMatchObject([{ drain: null }, { drain: null }]);
+});

@@ -1,0 +1,29 @@
+import type { Drain, NodeRecord } from "../../../model/node/node.ts";
+import type { PoolPlan } from "../../../model/pool/pool-plan.ts";
+
+/** The drains in a pool, by their origin. */
+export interface PoolDrain {
+  /** A resume of the pool has a drain to end. */
+  readonly isDrained: boolean;
+  /** The nodes that a drain or a resume of the pool can change. */
+  readonly members: readonly NodeRecord[];
+  /** The members whose drain is not the pool's. */
+  readonly drainedAlone: readonly (NodeRecord & { readonly drain: Drain })[];
+}
+
+/** @param nodes all nodes of the pool */
+export function findPoolDrain(nodes: readonly NodeRecord[], plan: PoolPlan | undefined): PoolDrain {
+  const members = nodes.filter(({ leaving, leftBehindAt }) => !leaving && leftBehindAt === null);
+  const drained = members.flatMap((node) => (node.drain === null ? [] : { ...node, drain: node.drain }));
+  // A drain of format 9 has no scope. A pool's drain left no node out, and gave those without a drain the same time.
+  const newest = drained.reduce((latest, { drain }) => Math.max(latest, drain.since), 0);
+  const since = plan === undefined ? drained.length === members.length && newest : plan.drained?.since;
+  const drainedAlone = drained.filter(({ drain }) =>
+    drain.scope === undefined ? drain.since !== since : drain.scope === "node",
+  );
+  return {
+    isDrained: plan?.drained !== undefined || drainedAlone.length < drained.length,
+    members,
+    drainedAlone,
+  };
+}
