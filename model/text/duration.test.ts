@@ -54,6 +54,7 @@ describe("durationSeconds", () => {
 it.each([
   ["12:30", "12h30m or 12m30s, because 12:30 is ambiguous"],
   ["600", "a number with a unit, such as 600s or 600m"],
+  ["0", "a duration such as 90m, 12h, PT12H, 12:00:00 or 1.00:00:00"],
   ["soon", "a duration such as 90m, 12h, PT12H, 12:00:00 or 1.00:00:00"],
 ])("says what to write for %j", (text, allowed) => {
   expect(durationAllowed(text)).toBe(allowed);

@@ -46,7 +46,8 @@ export function durationAllowed(text: string): string {
   const [, first, second] = /^(\d+):(\d+)$/.exec(text.trim()) ?? [];
   if (second !== undefined)
     return `${first}h${second}m or ${first}m${second}s, because ${first}:${second} is ambiguous`;
-  if (/^\d+$/.test(text.trim())) return `a number with a unit, such as ${text.trim()}s or ${text.trim()}m`;
+  if (/^0*[1-9]\d*$/.test(text.trim()))
+    return `a number with a unit, such as ${text.trim()}s or ${text.trim()}m`;
   return "a duration such as 90m, 12h, PT12H, 12:00:00 or 1.00:00:00";
 }
 

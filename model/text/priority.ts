@@ -5,5 +5,5 @@ export const PRIORITY_ALLOWED = `${PRIORITIES.join(", ")}, or a whole number fro
 /** Null for a text that is no priority. */
 export function parsePriority(text: string): Priority | null {
   if (/^[-+]?\d+$/.test(text) && Math.abs(Number(text)) <= PRIORITY_POINTS_MAX) return Number(text);
-  return PRIORITIES.find((name) => name === text) ?? null;
+  return PRIORITIES.find((name) => name === text.toLowerCase()) ?? null;
 }

@@ -32,6 +32,12 @@ it("extends a limit once for a repeated request", async () => {
   expect(spec()).toMatchObject({ maxRunSeconds: 5_400, priority: -5, begin: NOW + 3_600_000 });
 });
 
+it("takes a priority as a phone types it", async () => {
+  const { update, spec } = await queuedJob();
+  await update({ priority: "Low" });
+  expect(spec()?.priority).toBe("low");
+});
+
 it.each([
   [{}, "nothing to update"],
   [{ priority: "1001" }, "from -1000 to 1000"],
