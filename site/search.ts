@@ -1,5 +1,7 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import type { DefaultTheme } from "vitepress";
-import { CONTENTS, sourceOf } from "./pages.ts";
+import { CONTENTS, sourceOf, REPOSITORY } from "./pages.ts";
 
 // VitePress sends the functions of `miniSearch` to the browser as text, so each must be self-contained.
 
@@ -15,10 +17,15 @@ export const searchOptions: DefaultTheme.LocalSearchOptions = {
     return html.replaceAll(/<span class="lang">[^<]*/g, "<span>");
   },
   miniSearch: {
-    options: { tokenize: splitText, processTerm: stem },
+    options: {
+      fields: ["title", "titles", "text", "about"],
+      extractField,
+      tokenize: splitText,
+      processTerm: stem,
+    },
     searchOptions: {
       tokenize: splitQuery,
-      boost: { title: 2.5, titles: 1.2, text: 1 },
+      boost: { title: 2.5, titles: 1.2, text: 1, about: 2 },
       boostDocument: weighPage,
       prefix: (term, index, terms) => index === terms.length - 1 && term.length > 2,
       fuzzy: (term) => (/^[a-z]{6,}$/.test(term) ? 1 : false),
@@ -28,6 +35,25 @@ export const searchOptions: DefaultTheme.LocalSearchOptions = {
     },
   },
 };
+
+let summaries: ReadonlyMap<string, string> | undefined;
+
+/** Each section also has its page's line of the contents, which is in a user's words. Only the build calls this. */
+function extractField(section: Record<string, string>, field: string): string {
+  if (field !== "about") return section[field] ?? "";
+  summaries ??= readSummaries();
+  const page = section["id"]?.replace(/#.*/, "") ?? "";
+  return summaries.entries().find(([path]) => page.endsWith(`/${path}.html`))?.[1] ?? "";
+}
+
+/** By the page's path, the longest first: its link's text, and what follows a colon behind that. */
+function readSummaries(): ReadonlyMap<string, string> {
+  const links = readFileSync(join(REPOSITORY, CONTENTS), "utf8").matchAll(
+    /\[([^\]]+)\]\(([\w/-]+)\.md\)(?::([^[\n]*))?/g,
+  );
+  const pairs = Array.from(links, ([, title, path = "", rest = ""]) => [path, `${title} ${rest}`] as const);
+  return new Map(pairs.toSorted(([a], [b]) => b.length - a.length));
+}
 
 /** Indexes `--env-file`, `stopGrace` and `NCCL_DEBUG` whole, and by their words. */
 function splitText(text: string): string[] {
@@ -40,10 +66,35 @@ function splitText(text: string): string[] {
 
 /** Searches for an option or a variable as it is typed. Other words with hyphens also match by their parts. */
 function splitQuery(query: string): string[] {
-  // The manual writes it as two words.
-  const names =
-    query.replaceAll(/\bdata(?=sets?\b)/gi, "data ").match(/(?:--)?[\p{L}\p{N}]+(?:[-_][\p{L}\p{N}]+)*/gu) ??
-    [];
+  // Everyday words, and the manual's for the same.
+  const synonyms: readonly (readonly [RegExp, string])[] = [
+    [/\bdata(?=sets?\b)/gi, "data "],
+    [/\b(?:api keys?|passwords?|(?:pass|hf|wandb)\b.*\btokens?)\b/gi, "$& secrets"],
+    [/\b(?:open|which|required) ports?\b/gi, "$& firewalls"],
+    [/\b(?:pending|stuck|not starting|won't start)\b/gi, "waits queued"],
+    [/\b(?:kill|abort|scancel)\b/gi, "cancel"],
+    [/\b(?:offline|unreachable|dead|died)\b/gi, "lost"],
+    [/\b(?:teammates?|colleagues?|person|people|accounts?)\b/gi, "user"],
+    [/\b(?:spend\w*|bill\w*|budget)\b/gi, "cost usage"],
+    [/\b(?:shut ?down|scale down|scale up)\b/gi, "autoscaling"],
+    [/\bback up\b/gi, "backup"],
+    [/\binstances?\b/gi, "VM"],
+    [/\b(?:wall ?time|max(?:imum)? run ?time)\b/gi, "time limit"],
+    [/\b(?:alert|notify|e-?mail|slack)\b/gi, "$& notifications"],
+    [/\bmaintenance\b/gi, "$& drain"],
+    [/\b(?:urgent|jump the queue|bump)\b/gi, "priority"],
+    [/\b(?:tail|live|stream)\b(?= (?:the )?(?:logs?|output))/gi, "follow"],
+    [/\b(?:head|master|controller) (?:node|machine)\b|(?<=install.*)\bserver\b/gi, "first machine"],
+    [/\b(?:free|available) GPUs\b|\bGPUs are (?:free|available)\b/gi, "free GPUs dashboard"],
+    [/\bvscode\b/gi, "VS Code"],
+    [/\bhog\w*/gi, "quota fair share"],
+    [/\b(?:gpu )?(?:box|server)\b(?=.*\bcluster\b)/gi, "node"],
+    [/\b(?:oom|137)\b/gi, "out of memory"],
+    [/\byaml\b/gi, "$& file"],
+    [/\blimit\b.*\bper\b/gi, "$& quota"],
+  ];
+  const text = synonyms.reduce((all, [word, own]) => all.replaceAll(word, own), query);
+  const names = text.match(/(?:--)?[\p{L}\p{N}]+(?:[-_][\p{L}\p{N}]+)*/gu) ?? [];
   return names.flatMap((name) => (/^[^-]+-/.test(name) ? [name, ...name.split("-")] : [name]));
 }
 
@@ -51,7 +102,7 @@ function splitQuery(query: string): string[] {
 function stem(term: string): string | null {
   const word = term.toLowerCase();
   if (
-    /^(?:|an?|and|are|at|be|by|can|do|does|for|happens|how|i|if|in|is|it|its|my|of|on|or|that|the|to|was|what|when|which|will|with)$/.test(
+    /^(?:|all|an?|and|are|at|be|by|can|do|does|every|for|from|get|got|happens|how|i|if|in|is|it|its|me|much|my|of|on|one|only|or|own|same|still|that|the|them|there|to|use|was|we|what|when|which|will|with|without)$/.test(
       word,
     )
   )
@@ -64,10 +115,11 @@ function stem(term: string): string | null {
     .replace(/(?<=...)e$|(?<=..([lnpt]))\1$/, "");
 }
 
-/** Guides and the reference rank above the API's types, the internals and the project's history. */
+/** Guides rank above the reference, and that above the API's types, the internals and the project's history. Pages on one other product rank in between. */
 function weighPage(id: string): number {
   if (/\/repository\/(?:CHANGELOG|ARCHITECTURE|CONTRIBUTING)|\/internals\//.test(id)) return 0.25;
   if (/\/reference\/api\.|benchmarks\.html/.test(id)) return 0.4;
-  if (/\/repository\/|\/from-[\w-]+\.html/.test(id)) return 0.7;
+  if (/\/repository\/|\/reference\//.test(id)) return 0.5;
+  if (/\/(?:from-[\w-]+|glusterfs|azure|aws|gcp)\.html/.test(id)) return 0.7;
   return 1;
 }

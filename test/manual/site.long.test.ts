@@ -43,14 +43,22 @@ it.each([
   ["--env-file", "jobs/secrets.html"],
   ["restore a backup", "operating/backup.html"],
   ["hyperparamter sweep", "jobs/sweeps.html"],
-])("finds the guide for %j among the first five results", async (query, guide) => {
+  ["pass a token", "jobs/secrets.html"],
+  ["api key", "jobs/secrets.html"],
+  ["open ports", "operating/networks.html"],
+  ["why is my job pending", "jobs/debugging.html"],
+  ["kill a job", "jobs/submitting.html"],
+  ["pip install requirements", "jobs/setup.html"],
+  ["shut down idle VMs", "operating/pools.html"],
+  ["slack me when done", "operating/monitoring.html"],
+])("finds the guide for %j among the first three results", async (query, guide) => {
   await open("index.html");
   await page.getByRole("button", { name: "Search" }).click();
   await page.getByRole("searchbox").fill(query);
   const results = page.locator("a.result");
   await results.first().waitFor();
   const links = await Promise.all((await results.all()).map((result) => result.getAttribute("href")));
-  expect(links.slice(0, 5).map((link) => link?.split("#")[0])).toContain(BASE + guide);
+  expect(links.slice(0, 3).map((link) => link?.split("#")[0])).toContain(BASE + guide);
 });
 
 it.each(["index.html", "concepts.html", "from-slurm.html", "internals/fencing.html"])(
