@@ -1,38 +1,47 @@
 import { h, type ComponentChild } from "preact";
+import { describeKinds } from "../model/text/disk-kinds.ts";
+import type { DiskShare__Output as DiskShare } from "../proto/gen/gpumesh/v1/DiskShare.ts";
+import type { DiskUse__Output as DiskUse } from "../proto/gen/gpumesh/v1/DiskUse.ts";
 import type { Storage__Output as Storage } from "../proto/gen/gpumesh/v1/Storage.ts";
-import { call, Refusal } from "./calls.ts";
+import { call } from "./calls.ts";
 import { loading } from "./controls.ts";
-import { tableSection } from "./table.ts";
+import { linkTo, userLink, withLinks } from "./links.ts";
+import { param, withParams } from "./route.ts";
+import { tableSection, type Column } from "./table.ts";
 import { size } from "./words.ts";
 
-/** The leader reads all jobs for each answer. */
-const EVERY_MS = 5_000;
-/** A node walks its disk for its answer, so only the fullest are asked, and once. */
-const NODES_ASKED_MAX = 16;
+/** For each answer, the leader reads all jobs and the nodes walk their disks. */
+const EVERY_MS = 10_000;
 
-/** The space that artifacts take, and those that lack a copy. */
+type Sized = Pick<DiskShare, "bytes" | "kinds">;
+
+const SIZE: Column<Pick<Sized, "bytes">> = { title: "Size", of: ({ bytes }) => size(bytes), look: "numeric" };
+const CONTENTS: Column<Sized> = {
+  title: "Contents",
+  of: ({ kinds }) => describeKinds(kinds, size),
+  look: "reason",
+};
+
+/** The files that fill the disks, and those that lack a copy. */
 export class StoragePage {
   readonly title = "Storage";
-  #storage: Storage | null = null;
-  #readAtMs = -Infinity;
-  readonly #free = new Map<string, string>();
+  #read: { readonly storage: Storage; readonly node: string; readonly atMs: number } | null = null;
 
-  async readOn(draw: () => void): Promise<void> {
-    if (performance.now() - this.#readAtMs < EVERY_MS) return;
-    this.#storage = await call<Storage>("GetStorage");
-    this.#readAtMs = performance.now();
-    draw();
-    const unknown = this.#storage.nodes.slice(0, NODES_ASKED_MAX).filter(({ name }) => !this.#free.has(name));
-    await Promise.all(unknown.map(async ({ name }) => this.#free.set(name, await readFreeSpace(name))));
+  async readOn(): Promise<void> {
+    const node = param("node");
+    if (this.#read?.node === node && performance.now() - this.#read.atMs < EVERY_MS) return;
+    const storage = await call<Storage>("GetStorage", { measure: true, node });
+    this.#read = { storage, node, atMs: performance.now() };
   }
 
   view(): ComponentChild {
-    if (this.#storage === null) return loading();
-    const { kinds, users, workspaces, nodes, atRisk, atRiskCount } = this.#storage;
+    if (this.#read?.node !== param("node")) return loading();
+    const { node, storage } = this.#read;
+    const { diskUse, atRisk, atRiskCount } = storage;
     const risks = tableSection(
       "At risk",
       [
-        { title: "Artifact", of: ({ title }) => title, look: "name" },
+        { title: "Artifact", of: ({ title }) => withLinks(title), look: "name" },
         { title: "State", of: ({ state }) => state },
         { title: "Holders", of: ({ holders }) => holders.join(", "), look: "fact" },
       ],
@@ -40,38 +49,57 @@ export class StoragePage {
     );
     return [
       h("h1", { tabIndex: -1 }, this.title),
-      risks ?? h("p", { class: "quiet" }, "Nothing lacks a copy."),
-      atRiskCount > atRisk.length &&
-        h("p", { class: "quiet" }, `${atRiskCount - atRisk.length} more lack a copy.`),
-      Object.entries({ Kind: kinds, User: users, Workspace: workspaces, Node: nodes }).map(([title, uses]) =>
-        tableSection(
-          `${title}s`,
-          [
-            { title, of: ({ name }) => name || "(shared)" },
-            { title: "Stored items", of: ({ copies }) => copies, look: "numeric" },
-            { title: "Size", of: ({ bytes }) => bytes > 0 && size(bytes), look: "numeric" },
-            ...(uses === nodes
-              ? [
-                  {
-                    title: "Free",
-                    of: ({ name }: Storage["nodes"][number]) => this.#free.get(name),
-                    look: "numeric",
-                  } as const,
-                ]
-              : []),
-          ],
-          uses,
+      risks ?? quiet("Nothing lacks a copy."),
+      atRiskCount > atRisk.length && quiet(`${atRiskCount - atRisk.length} more lack a copy.`),
+      node !== "" &&
+        quiet(
+          "Only the disk of ",
+          linkTo("node", node),
+          ". ",
+          h("a", { href: withParams({ node: "" }) }, "All nodes"),
         ),
-      ),
+      diskUse ? diskTables(diskUse) : quiet("To see what fills the disks, upgrade the mesh."),
     ];
   }
 }
 
-async function readFreeSpace(node: string): Promise<string> {
-  try {
-    return size((await call<{ freeBytes: number }>("GetLeftovers", { node })).freeBytes);
-  } catch (error) {
-    if (error instanceof Refusal) return "no answer";
-    throw error;
-  }
+function diskTables({ nodes, nodesLeftOut, kinds, jobs, users, workspaces }: DiskUse): ComponentChild {
+  return [
+    tableSection(
+      "Nodes",
+      [
+        { title: "Node", of: ({ name }) => h("a", { href: withParams({ node: name }) }, name) },
+        { title: "Free", of: ({ freeBytes }) => freeBytes !== undefined && size(freeBytes), look: "numeric" },
+        SIZE,
+        { ...CONTENTS, of: (node) => [node.note !== "" && `(${node.note}) `, CONTENTS.of(node)] },
+      ],
+      nodes,
+    ),
+    nodesLeftOut > 0 && quiet(`${nodesLeftOut} more nodes were not asked.`),
+    tableSection(
+      "Largest jobs",
+      [
+        { title: "Job", of: ({ jobId = 0, name }) => linkTo("job", jobId, `${jobId} ${name}`), look: "name" },
+        { title: "User", of: ({ user }) => userLink(user) },
+        SIZE,
+        CONTENTS,
+      ],
+      jobs,
+    ),
+    tableSection(
+      "Users",
+      [{ title: "User", of: ({ name }) => userLink(name) || "(shared)" }, SIZE, CONTENTS],
+      users,
+    ),
+    tableSection(
+      "Workspaces",
+      [{ title: "Workspace", of: ({ name }) => name || "(shared)" }, SIZE, CONTENTS],
+      workspaces,
+    ),
+    tableSection("Kinds", [{ title: "Kind", of: ({ name }) => name }, SIZE], kinds),
+  ];
+}
+
+function quiet(...children: readonly ComponentChild[]): ComponentChild {
+  return h("p", { class: "quiet" }, ...children);
 }

@@ -50,6 +50,9 @@ export const USAGE_FOLDER_NAME = "usage";
 export const SETUP_LINK_NAME = "setup";
 const JOB_TEMP_NAME = "work";
 export const TMP_FOLDER_NAME = "tmp";
+const OTHER_TMP_NAME = ".gm";
+/** In an attempt's folder: TMPDIR by either name, and `$GPUMESH_JOB_TEMP`. */
+export const SCRATCH_FOLDER_NAMES = [TMP_FOLDER_NAME, OTHER_TMP_NAME, JOB_TEMP_NAME] as const;
 
 /**
  * Whether a job that starts empty does so in `code`, where each file is a result. The files of the mesh cannot move below
@@ -73,7 +76,7 @@ export const PREMADE_FOLDER_NAMES = [LOGS_FOLDER_NAME, TMP_FOLDER_NAME, JOB_TEMP
  */
 export function tmpFolderName({ spec, attempt }: Pick<LaunchInput, "spec" | "attempt">): string {
   const ownsTmp = startsEmpty(spec) && spec.checkpoint === undefined && !attempt.omitsTmpAndShared;
-  return ownsTmp ? ".gm" : TMP_FOLDER_NAME;
+  return ownsTmp ? OTHER_TMP_NAME : TMP_FOLDER_NAME;
 }
 
 /** Whether `./work` of an empty working directory is `$GPUMESH_JOB_TEMP`. A job that names the one may mean the other. */

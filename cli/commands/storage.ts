@@ -1,5 +1,7 @@
 import type { Command } from "commander";
-import type { StorageUse__Output } from "../../proto/gen/gpumesh/v1/StorageUse.ts";
+import { describeKinds } from "../../model/text/disk-kinds.ts";
+import type { DiskUse__Output } from "../../proto/gen/gpumesh/v1/DiskUse.ts";
+import type { Storage__Output } from "../../proto/gen/gpumesh/v1/Storage.ts";
 import { formatBytes } from "../../runtime/byte-size.ts";
 import { note, present, withMesh, type Bind } from "../cli.ts";
 import { EXIT } from "../exit-code.ts";
@@ -9,37 +11,55 @@ import { table } from "../output/table.ts";
 export function addStorageCommand(group: Command, bind: Bind): void {
   const command = group
     .command("storage")
-    .description("the space that stored files take, and those that lack a copy");
-  bind(command, (cli, options) =>
+    .description("what fills the nodes' disks, and the files that lack a copy")
+    .option("--node <name>", "only this node's disk");
+  bind(command, (cli, options: { readonly node?: string } & Parameters<typeof withMesh>[1]) =>
     withMesh(cli, options, async (mesh) => {
-      const storage = await mesh.storage();
-      const { kinds, workspaces, nodes, atRisk, atRiskCount } = storage;
-      await present(cli, options, storage, (width) => {
-        const uses = (title: string, rows: readonly StorageUse__Output[]): string =>
-          table(
-            [title, "COPIES", "SIZE"],
-            rows.map(({ name, copies, bytes }) => [
-              name || "(shared)",
-              String(copies),
-              bytes === 0 ? "-" : formatBytes(bytes),
-            ]),
-            width,
-          );
-        const risks = atRisk.map(({ state, holders, title }) => [state, holders.join(", ") || "-", title]);
-        const last =
-          risks.length === 0
-            ? "Nothing lacks a copy.\n"
-            : table(["STATE", "HOLDERS", "ARTIFACT"], risks, width);
-        return [
-          uses("KIND", kinds),
-          uses("WORKSPACE", workspaces),
-          uses("USER", storage.users),
-          uses("NODE", nodes),
-          last,
-        ].join("\n");
-      });
+      const storage = await mesh.storage({ measure: true, node: options.node ?? "" });
+      const { diskUse, atRisk, atRiskCount } = storage;
+      await present(cli, options, storage, (width) =>
+        [...(diskUse ? describeDisks(diskUse, width) : []), describeRisks(storage, width)].join("\n"),
+      );
+      if (!diskUse) note(cli, "to see what fills the disks, upgrade the mesh");
+      else if (diskUse.nodesLeftOut > 0)
+        note(cli, `${diskUse.nodesLeftOut} more nodes were not asked; for one of them, add --node NAME`);
       if (atRiskCount > atRisk.length) note(cli, `${atRiskCount - atRisk.length} more lack a copy`);
       return EXIT.ok;
     }),
   );
+}
+
+type Width = Parameters<typeof table>[2];
+
+function describeDisks(
+  { kinds, users, workspaces, jobs, nodes }: DiskUse__Output,
+  width: Width,
+): readonly string[] {
+  const sizes = (share: DiskUse__Output["users"][number] | DiskUse__Output["nodes"][number]): string[] => [
+    formatBytes(share.bytes),
+    describeKinds(share.kinds, formatBytes),
+  ];
+  const tables = [
+    [
+      ["NODE", "FREE", "SIZE", "CONTENTS"],
+      nodes.map((node) => {
+        const [size = "", contents = ""] = sizes(node);
+        const free = node.freeBytes === undefined ? "-" : formatBytes(node.freeBytes);
+        return [node.name, free, size, node.note === "" ? contents : `(${node.note}) ${contents}`];
+      }),
+    ],
+    [["KIND", "SIZE"], kinds.map(({ name, bytes }) => [name, formatBytes(bytes)])],
+    [["WORKSPACE", "SIZE", "CONTENTS"], workspaces.map((one) => [one.name || "(shared)", ...sizes(one)])],
+    [["USER", "SIZE", "CONTENTS"], users.map((one) => [one.name || "(shared)", ...sizes(one)])],
+    [
+      ["JOB", "NAME", "USER", "SIZE", "CONTENTS"],
+      jobs.map((job) => [String(job.jobId), job.name, job.user ?? "", ...sizes(job)]),
+    ],
+  ] as const;
+  return tables.filter(([, rows]) => rows.length > 0).map(([titles, rows]) => table(titles, rows, width));
+}
+
+function describeRisks({ atRisk }: Storage__Output, width: Width): string {
+  const rows = atRisk.map(({ state, holders, title }) => [state, holders.join(", ") || "-", title]);
+  return rows.length === 0 ? "Nothing lacks a copy.\n" : table(["STATE", "HOLDERS", "ARTIFACT"], rows, width);
 }

@@ -433,7 +433,10 @@ export class Daemon {
   #createServers(
     { processes }: Execution,
     stores: NodeStorage &
-      Pick<ServersOptions, "scratchProblem" | "prefetcher" | "collector" | "retention" | "jobFiles">,
+      Pick<
+        ServersOptions,
+        "scratchProblem" | "prefetcher" | "collector" | "retention" | "diskMeter" | "jobFiles"
+      >,
     agent: Agent,
     http: HttpService,
   ): Servers {

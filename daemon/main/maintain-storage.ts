@@ -20,6 +20,7 @@ import type { NodeStorage } from "../node/artifact-services/open-storage.ts";
 import type { DataFolder } from "../setup/data-folder.ts";
 import type { JobFilesService } from "../agent/output/job-files-service.ts";
 import { HeldResults } from "../node/artifact-services/held-results.ts";
+import { DiskMeter } from "../disk-space/disk-meter.ts";
 
 interface Maintained {
   readonly jobFiles: JobFilesService;
@@ -72,7 +73,7 @@ export function openCollector(
   { folder, agent, jobFiles }: Maintained,
   policy: RetentionPolicy,
   prefetcher: Prefetcher,
-): { readonly collector: Collector; readonly retention: Retention } {
+): { readonly collector: Collector; readonly retention: Retention; readonly diskMeter: DiskMeter } {
   const { mesh, blobStore, results, transfers, checkpoints, dataSets, logCopies, receiptsRoot } = stores;
   const { chunks } = blobStore;
   const common = { gate: new GateClient(mesh), scratch: folder.scratch, log: mesh.log };
@@ -100,7 +101,7 @@ export function openCollector(
       (isUrgent) => cleanSetups(folder.scratch, isUrgent),
     ],
   });
-  return { collector, retention };
+  return { collector, retention, diskMeter: new DiskMeter(folder.scratch) };
 }
 
 export function openPrefetcher(

@@ -11,6 +11,7 @@ import type { GpuResets } from "../agent/gpus/gpu-resets.ts";
 import type { JobFilesService } from "../agent/output/job-files-service.ts";
 import { holderReportCalls } from "../api/data/holder-reports.ts";
 import type { Collector } from "../disk-space/collector.ts";
+import type { DiskMeter } from "../disk-space/disk-meter.ts";
 import type { Retention } from "../disk-space/retention.ts";
 import { serveProbe } from "../agent/network/remote-prober.ts";
 import { serveShell } from "../agent/remote-shell/shell-service.ts";
@@ -70,6 +71,7 @@ export interface ServersOptions extends NodeStorage {
   readonly folders: FolderServer;
   readonly jobFiles: JobFilesService;
   readonly retention: Retention;
+  readonly diskMeter: DiskMeter;
   readonly exporter: Exporter;
   readonly collector: Collector;
   readonly prefetcher: Prefetcher;
@@ -212,6 +214,7 @@ function peerService(options: ServersOptions): PeerHandlers {
         (error: unknown) => callback(callErrorOf(error)),
       );
     },
+    MeasureDisk: unary(() => options.diskMeter.read()),
     WorkOnBucket: unary((call) => {
       const left = new AbortController();
       call.once("cancelled", () => left.abort());

@@ -7,6 +7,7 @@ import { listCases } from "./cases/lists.ts";
 import { numberCases } from "./cases/numbers.ts";
 import { navigationCases } from "./cases/navigation.ts";
 import { browser, cli, faultsOf, hostile, link, mesh, submit, task } from "./site.ts";
+import { storageCases } from "./cases/storage.ts";
 
 /** What each page has to show, by its place. */
 const pages = {
@@ -54,6 +55,7 @@ describe("fleet", fleetCases);
 describe("job", jobCases);
 describe("lists", listCases);
 describe("numbers", numberCases);
+describe("storage", storageCases);
 
 it("the HTTPS port shows the page to those who have a token, with the buttons of its role", async () => {
   const { url, token } = await mesh.client.createApiToken("viewer", { role: "reader" });

@@ -55,8 +55,12 @@ export interface ContentCalls {
     open: () => AsyncIterable<Uint8Array>,
     onProgress?: (progress: PutProgress) => void,
   ): Promise<UploadedTree>;
-  /** The space that artifacts take, and those that lack a copy. */
-  storage(): Promise<Storage__Output>;
+  /**
+   * The space that artifacts take, and those that lack a copy.
+   *
+   * @param options.measure also asks the nodes, or only `node`, what fills their disks
+   */
+  storage(options?: { readonly measure?: boolean; readonly node?: string }): Promise<Storage__Output>;
   /** Like `nodesWithout`, but lists the nodes that did not answer apart. */
   findFolder(
     folder: string,
@@ -119,7 +123,7 @@ export function contentCalls(connection: Connection): ContentCalls {
     },
     putContent: (open, onProgress) =>
       upload((report) => putChunks(connection, open(), connection.signalWith(undefined), report), onProgress),
-    storage: () => connection.unary("getStorage", {}),
+    storage: (options = {}) => connection.unary("getStorage", options),
     findFolder: (path, nodes, options) =>
       connection.unary("findFolder", { path, nodes: [...nodes], ...options, listsSilent: true }),
     async nodesWithout(path, nodes, options) {

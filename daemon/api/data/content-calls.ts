@@ -1,3 +1,4 @@
+import { status } from "@grpc/grpc-js";
 import type { UsedContentsReply } from "../../../proto/gen/gpumesh/v1/UsedContentsReply.ts";
 import type { UsedContentsRequest__Output } from "../../../proto/gen/gpumesh/v1/UsedContentsRequest.ts";
 import { defined } from "../../../model/defined.ts";
@@ -10,6 +11,12 @@ import type { Storage } from "../../../proto/gen/gpumesh/v1/Storage.ts";
 import { reportStorage } from "../../../scheduler/explain/storage.ts";
 import type { Principal } from "../../../model/users/principal.ts";
 import { Visibility } from "../../../state/visibility.ts";
+import { catalogue } from "../../../state/artifacts/catalogue.ts";
+import { DiskSurvey, type Measured } from "../../../scheduler/explain/disk-use.ts";
+import { callPeer } from "../../mesh/call-peer.ts";
+import { CallError } from "../../mesh/call-error.ts";
+
+const NODE_MS_MAX = 3_500;
 
 /** The deletion gate for contents alone. The caller applies the hold itself. */
 export async function usedContents(
@@ -27,9 +34,24 @@ export async function usedContents(
 
 export async function getStorage(
   context: ApiContext,
-  _request: GetStorageRequest__Output,
+  { measure, node }: GetStorageRequest__Output,
   user: Principal,
 ): Promise<Storage> {
   const view = (await freshStore(context)).view();
-  return reportStorage(view, Visibility.forUser(view, user), context.now());
+  const visibility = Visibility.forUser(view, user);
+  const artifacts = catalogue(view, context.now());
+  const report = reportStorage(view, visibility, context.now(), artifacts.values());
+  if (!measure) return report;
+  const survey = new DiskSurvey(view, visibility, artifacts, node === "" ? null : (node as NodeId));
+  if (node !== "" && survey.nodes.length === 0)
+    throw new CallError(status.NOT_FOUND, `there is no node ${node}; to list them: gpumesh node list`);
+  const answers = new Map<NodeId, Measured>();
+  const signal = AbortSignal.timeout(NODE_MS_MAX);
+  // The report says which nodes have not answered.
+  await Promise.allSettled(
+    survey.nodes.map(async (one) =>
+      answers.set(one, await callPeer(context.peers, one, signal, "peer.measureDisk", {})),
+    ),
+  );
+  return { ...report, diskUse: survey.report(answers) };
 }

@@ -3,6 +3,7 @@
 import type { StorageUse as _gpumesh_v1_StorageUse, StorageUse__Output as _gpumesh_v1_StorageUse__Output } from '../../gpumesh/v1/StorageUse.ts';
 import type { ArtifactAtRisk as _gpumesh_v1_ArtifactAtRisk, ArtifactAtRisk__Output as _gpumesh_v1_ArtifactAtRisk__Output } from '../../gpumesh/v1/ArtifactAtRisk.ts';
 import type { CheckpointProblem as _gpumesh_v1_CheckpointProblem, CheckpointProblem__Output as _gpumesh_v1_CheckpointProblem__Output } from '../../gpumesh/v1/CheckpointProblem.ts';
+import type { DiskUse as _gpumesh_v1_DiskUse, DiskUse__Output as _gpumesh_v1_DiskUse__Output } from '../../gpumesh/v1/DiskUse.ts';
 
 export interface Storage {
   /**
@@ -30,6 +31,8 @@ export interface Storage {
    * By the user of the job or data set; the name is empty for the rest.
    */
   'users'?: (_gpumesh_v1_StorageUse)[];
+  'diskUse'?: (_gpumesh_v1_DiskUse | null);
+  '_diskUse'?: "diskUse";
 }
 
 export interface Storage__Output {
@@ -58,4 +61,6 @@ export interface Storage__Output {
    * By the user of the job or data set; the name is empty for the rest.
    */
   'users': (_gpumesh_v1_StorageUse__Output)[];
+  'diskUse'?: (_gpumesh_v1_DiskUse__Output | null);
+  '_diskUse'?: "diskUse";
 }
