@@ -72,10 +72,11 @@ async function post(name: string, request: object, signal: AbortSignal | null = 
   const headers = authorization();
   const response = await fetch(`gpumesh.v1.Api/${name}`, { method: "POST", body, headers, signal }).catch(
     () => {
-      const message =
+      const advice =
         location.protocol === "https:"
-          ? `${location.host} cannot be reached`
-          : "gpumesh dashboard has ended; start it again and open its new link";
+          ? ""
+          : ". If gpumesh dashboard has ended, start it again and open its new link";
+      const message = `${location.host} cannot be reached${advice}`;
       throw new Refusal({ code: "unavailable", message });
     },
   );

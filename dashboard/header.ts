@@ -11,7 +11,7 @@ export function header(sections: readonly string[]): ComponentChild {
     null,
     h("a", { class: "brand", href: "#/" }, "gpumesh"),
     sections.length > 0 && [h("nav", { "aria-label": "Main" }, sections.map(sectionLink)), searchBox()],
-    logOutButton(),
+    sections.length > 0 && logOutButton(),
   );
 }
 

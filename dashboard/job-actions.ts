@@ -1,6 +1,9 @@
+import type { CancelJobReply__Output as Cancelled } from "../proto/gen/gpumesh/v1/CancelJobReply.ts";
+import type { CancelPlan__Output as CancelPlan } from "../proto/gen/gpumesh/v1/CancelPlan.ts";
 import type { Job__Output as Job } from "../proto/gen/gpumesh/v1/Job.ts";
 import type { SubmitJobReply__Output as Submitted } from "../proto/gen/gpumesh/v1/SubmitJobReply.ts";
 import type { Action } from "./actions.ts";
+import { call, Refusal } from "./calls.ts";
 import { hasEnded, jobNumber } from "./words.ts";
 
 /** The actions that the job's state allows. */
@@ -27,14 +30,14 @@ function changes(job: Job): readonly (Action | false)[] {
     heldBy ? change("Release", { action: "release" }) : waits && change("Hold", { action: "hold" }),
     state === "running" &&
       change("Requeue", { action: "requeue" }, `Stop ${describe(job)} and queue it again?${loss}`),
-    jobAction("Cancel job", "CancelJob", { jobId }, `Cancel ${describe(job)}?${loss}`),
+    cancelAction("Cancel job", jobId, `Cancel ${describe(job)}?${loss}`),
   ];
 }
 
 function reruns(job: Job): readonly (Action | false)[] {
   const { id: jobId, state, array, member, trial, checkpoint } = job;
-  const rerun = (title: string, call: string, question: string, options = {}): Action => ({
-    ...jobAction(title, call, { jobId, ...options }, question),
+  const rerun = (title: string, name: string, question: string, options = {}): Action => ({
+    ...jobAction(title, name, { jobId, ...options }, question),
     answered: openNewJob,
   });
   if (member !== null || trial !== null) return [];
@@ -55,13 +58,41 @@ function reruns(job: Job): readonly (Action | false)[] {
 }
 
 /** @param question absent for an action that needs no confirmation */
-export function jobAction(title: string, call: string, request: object, question?: string): Action {
+export function jobAction(title: string, name: string, request: object, question?: string): Action {
   return {
     title,
     needs: "contributor",
-    call,
+    call: name,
     request: () => (question === undefined || confirm(question) ? request : null),
   };
+}
+
+export function cancelAction(title: string, jobId: number, question: string): Action {
+  return {
+    title,
+    needs: "contributor",
+    call: "CancelJob",
+    request: async () => ((await confirmCancel(question, [jobId])) ? { jobId } : null),
+    answered: ({ tooLate }: Cancelled) => tooLate && alert(`Job ${jobId} was not cancelled: it ${tooLate}`),
+  };
+}
+
+/** Asks the question, with the waiting jobs that would end with these jobs, arrays or sweeps. */
+export async function confirmCancel(question: string, ids: readonly number[]): Promise<boolean> {
+  const warnings = await Promise.all(ids.map(warnOfDependents));
+  return confirm([question, ...new Set(warnings.flat())].join("\n\n"));
+}
+
+async function warnOfDependents(jobId: number): Promise<readonly string[]> {
+  try {
+    const { remark } = await call<CancelPlan>("PlanCancel", { jobId });
+    return remark ? [`If ${jobId} is cancelled, ${remark}`] : [];
+  } catch (error) {
+    // A leader of 0.8.0 lacks the call.
+    if (error instanceof Refusal && error.code === "unimplemented")
+      return ["Jobs that wait for the success of a cancelled job are cancelled too."];
+    throw error;
+  }
 }
 
 function describe(job: Job): string {

@@ -4,7 +4,7 @@ import type { JobChange__Output as Change } from "../proto/gen/gpumesh/v1/JobCha
 import type { NodeWait__Output as NodeWait } from "../proto/gen/gpumesh/v1/NodeWait.ts";
 import { toShortPath } from "../model/job/long-names.ts";
 import { actionButton, type Action } from "./actions.ts";
-import { jobAction } from "./job-actions.ts";
+import { cancelAction, jobAction } from "./job-actions.ts";
 import { linkTo, withLinks } from "./links.ts";
 import { tableSection, type Column } from "./table.ts";
 import { time } from "./words.ts";
@@ -51,10 +51,9 @@ export function adviceView({ changes, wait, starts }: Explanation, changed: () =
 
 function actionFor({ kind, to, preempts, request, losses }: Change): Action | null {
   if (kind === "cancel")
-    return jobAction(
+    return cancelAction(
       `Cancel job ${to}`,
-      "CancelJob",
-      { jobId: Number(to) },
+      Number(to),
       `Cancel ${losses ?? `job ${to}`}, so that this one starts?`,
     );
   if (kind === "resume")

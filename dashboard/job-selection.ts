@@ -1,8 +1,9 @@
 import { h, type ComponentChild } from "preact";
 import type { JobSummary__Output as JobSummary } from "../proto/gen/gpumesh/v1/JobSummary.ts";
-import { isCaller, may } from "./actions.ts";
-import { call } from "./calls.ts";
+import { changeButton, isCaller, may, send } from "./actions.ts";
 import { COMPARE_PLACE } from "./compare-page.ts";
+import { confirmCancel } from "./job-actions.ts";
+import { redraw } from "./redraw.ts";
 import type { Column } from "./table.ts";
 import { count, hasEnded, jobNumber } from "./words.ts";
 
@@ -35,14 +36,18 @@ export class JobSelection {
     const compared = [...this.#ticked.values()].filter(({ kind }) => kind === "job").map(({ id }) => id);
     const clear = (): void => {
       this.#ticked.clear();
-      this.#changed();
+      redraw();
     };
+    const { size } = this.#ticked;
+    const hidden = size - shown.filter(({ id }) => this.#ticked.has(id)).length;
+    const part = jobs.length === size ? "" : ` ${jobs.length} of ${size}`;
     return (
-      this.#ticked.size > 0 &&
+      size > 0 &&
       h(
         "div",
         { class: "list-tools selection" },
-        h("b", null, `${this.#ticked.size} selected`),
+        h("b", null, `${size} selected`),
+        hidden > 0 && h("span", { class: "quiet" }, `${hidden} not shown`),
         compared.length > 1 &&
           h(
             "button",
@@ -51,7 +56,7 @@ export class JobSelection {
           ),
         jobs.length > 0 &&
           may("contributor") &&
-          ACTIONS.map((action) => h("button", { onClick: () => void this.#act(action, jobs) }, action)),
+          ACTIONS.map((action) => changeButton(action + part, () => this.#act(action, jobs), this.#changed)),
         h("button", { onClick: clear }, "Clear"),
         this.#refusals.map((text) => h("p", { role: "alert" }, text)),
       )
@@ -64,7 +69,7 @@ export class JobSelection {
         if ((target as HTMLInputElement).checked) this.#ticked.set(job.id, job);
         else this.#ticked.delete(job.id);
       this.#refusals = [];
-      this.#changed();
+      redraw();
     };
     const checked = jobs.every(({ id }) => this.#ticked.has(id));
     return h(
@@ -81,26 +86,25 @@ export class JobSelection {
       (job) =>
         `${job.kind} ${jobNumber(job)} (${job.name}) of ${job.user}${job.unsavedWork ? `: ${job.unsavedWork}` : ""}`,
     );
-    if (action === "Cancel" && !confirm([`Cancel ${count(jobs.length, "job")}?`, ...names].join("\n")))
-      return;
+    const question = [`Cancel ${count(jobs.length, "job")}?`, ...names].join("\n");
+    const ids = jobs.map(({ id }) => id);
+    if (action === "Cancel" && !(await confirmCancel(question, ids))) return;
     const refusals: string[] = [];
     for (const job of jobs) {
       try {
-        await send(action, job);
-        this.#ticked.delete(job.id);
+        const { tooLate } = await apply(action, job);
+        if (tooLate) refusals.push(`${job.name} was not cancelled: it ${tooLate}`);
+        else this.#ticked.delete(job.id);
+        redraw();
       } catch (error) {
         refusals.push(`${job.name}: ${error instanceof Error ? error.message : String(error)}`);
       }
     }
     this.#refusals = refusals;
-    this.#changed();
   }
 }
 
-function send(action: Action, { id, kind }: JobSummary): Promise<unknown> {
-  const requestId = crypto.randomUUID();
-  if (action !== "Cancel") return call("ChangeJob", { requestId, jobId: id, action: action.toLowerCase() });
-  return kind === "sweep"
-    ? call("StopSweep", { requestId, sweepId: id })
-    : call("CancelJob", { requestId, jobId: id });
+function apply(action: Action, { id, kind }: JobSummary): Promise<{ readonly tooLate?: string }> {
+  if (action !== "Cancel") return send("ChangeJob", { jobId: id, action: action.toLowerCase() });
+  return kind === "sweep" ? send("StopSweep", { sweepId: id }) : send("CancelJob", { jobId: id });
 }

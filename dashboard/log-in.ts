@@ -1,7 +1,39 @@
 import { h, type ComponentChild } from "preact";
 
-/** The token stays in this tab, until the tab is closed. */
+/** Each tab keeps the token until it is closed. */
 const KEY = "gpumesh-token";
+
+/** Reaches the other tabs of this browser that show the same daemon. */
+const otherTabs = new BroadcastChannel(KEY);
+type TabMessage = "ask" | "logOut" | { readonly token: string };
+
+/**
+ * A new tab has no token, so it asks the open ones. A log-out ends all of them.
+ *
+ * @param isLoggedIn the mesh has accepted this tab's token
+ */
+export function shareLogIn(isLoggedIn: () => boolean, given: () => void): void {
+  otherTabs.addEventListener("message", ({ data }: MessageEvent<TabMessage>) => {
+    const token = sessionStorage.getItem(KEY);
+    if (data === "logOut") logOut();
+    else if (data === "ask") {
+      if (token !== null && isLoggedIn()) tell({ token });
+    } else if (token === null) {
+      keepToken(data.token);
+      given();
+    }
+  });
+  if (sessionStorage.getItem(KEY) === null) tell("ask");
+}
+
+function tell(message: TabMessage): void {
+  otherTabs.postMessage(message);
+}
+
+function logOut(): void {
+  sessionStorage.removeItem(KEY);
+  location.reload();
+}
 
 /** The header with which the page calls a daemon's HTTPS port; none before somebody has given a token. */
 export function authorization(): Readonly<Record<string, string>> {
@@ -25,8 +57,14 @@ export function logInView(refusal: string, given: () => void): ComponentChild {
     name: "token",
     type: "password",
     required: true,
+    title: "An API token begins with gmt_",
     pattern: "\\s*gmt_[\\w\\-]+\\s*",
   });
+  // The mesh's advice is for programs.
+  const message = refusal.replace(
+    /: send the header .*/,
+    "; copy the whole token again, or ask an owner for a new one",
+  );
   return h(
     "form",
     { class: "log-in", onSubmit },
@@ -37,7 +75,7 @@ export function logInView(refusal: string, given: () => void): ComponentChild {
       "An owner of the mesh makes you a token: ",
       h("code", null, "gpumesh api-token create NAME --role reader"),
     ),
-    !refusal.startsWith("the request has no token") && h("p", { role: "alert" }, refusal),
+    !refusal.startsWith("the request has no token") && h("p", { role: "alert" }, message),
     h("label", null, "Token ", input),
     h("button", null, "Log in"),
   );
@@ -45,8 +83,8 @@ export function logInView(refusal: string, given: () => void): ComponentChild {
 
 export function logOutButton(): ComponentChild {
   const onClick = (): void => {
-    sessionStorage.removeItem(KEY);
-    location.reload();
+    tell("logOut");
+    logOut();
   };
   return sessionStorage.getItem(KEY) !== null && h("button", { onClick }, "Log out");
 }

@@ -18,16 +18,18 @@ export class MeshWatch {
   open(): void {
     if (this.#ending !== null || performance.now() < this.#notBeforeMs) return;
     this.#ending = new AbortController();
+    const { signal } = this.#ending;
     const heard = (): void => {
       this.isLive = true;
       this.#changed();
     };
     const ended = (): void => {
+      if (this.isLive && !signal.aborted) this.#changed();
       this.isLive = false;
       this.#ending = null;
       this.#notBeforeMs = performance.now() + RETRY_MS;
     };
-    listen("WatchMesh", heard, this.#ending.signal).then(ended, ended);
+    listen("WatchMesh", heard, signal).then(ended, ended);
   }
 
   /** A browser has only six connections to a server, for all its tabs. */

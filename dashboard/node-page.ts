@@ -5,11 +5,11 @@ import type { Interface__Output as Interface } from "../proto/gen/gpumesh/v1/Int
 import type { ListNodesReply__Output as NodePageReply } from "../proto/gen/gpumesh/v1/ListNodesReply.ts";
 import type { Node__Output as Node } from "../proto/gen/gpumesh/v1/Node.ts";
 import type { ListEventsReply__Output as EventList } from "../proto/gen/gpumesh/v1/ListEventsReply.ts";
-import { describeGpuState } from "../model/text/gpu-state.ts";
+import { describeGpuState, describeLinkState } from "../model/text/device-state.ts";
 import { EVENT_COLUMNS } from "./events-page.ts";
-import { actionButton, type Action } from "./actions.ts";
 import { call, Refusal } from "./calls.ts";
 import { loading } from "./controls.ts";
+import { nodeDrainButtons } from "./drain-buttons.ts";
 import { stateMark } from "./job-table.ts";
 import { linkTo, withLinks, userLink } from "./links.ts";
 import { facts, tableSection, type Column } from "./table.ts";
@@ -56,15 +56,15 @@ export class NodePage {
       null,
       titleBar(
         h("h1", { tabIndex: -1 }, node.name, " ", stateMark(node)),
-        actionButton(node.drain === null ? drain(node) : resume(node), this.#changed),
+        nodeDrainButtons(node, this.#changed),
       ),
       h("p", { class: "lead" }, withLinks((node.displayReason ?? node.reason) || useOf(node))),
       factsView(node),
       filledSection("GPUs", gpuColumns(node), node.gpus),
       this.#timeline.view(),
       filledSection("Jobs", jobColumns, node.shares),
-      tableSection("RDMA ports", rdmaColumns, node.rdmaPorts),
-      filledSection("Network", networkColumns, node.interfaces),
+      tableSection("RDMA ports", [...rdmaColumns, linkColumn(node)], node.rdmaPorts),
+      filledSection("Network", [...networkColumns, linkColumn(node)], node.interfaces),
       filledSection("Events", eventColumns, this.#events),
     );
   }
@@ -86,20 +86,6 @@ function useOf({ gpus, slots, slotsUsed, exactSlotsUsed, shares }: Node): string
   const part =
     gpus.length > 0 ? `${used} of ${gpus.length} GPUs` : `${exactSlotsUsed ?? slotsUsed} of ${slots} slots`;
   return `${count(shares.length, "job")} on ${part}.`;
-}
-
-function drain({ name }: Node): Action {
-  const question = `Drain ${name}? Its jobs finish, and it takes no new ones. You can give a reason:`;
-  const request = (): object | null => {
-    const reason = prompt(question);
-    return reason === null ? null : { nodes: [name], reason };
-  };
-  return { title: "Drain", needs: "operator", call: "DrainNodes", request };
-}
-
-function resume({ name }: Node): Action {
-  const request = (): object => ({ nodes: [name] });
-  return { title: "Resume", needs: "operator", call: "ResumeNodes", request };
 }
 
 function factsView(node: Node): ComponentChild {
@@ -189,11 +175,14 @@ const jobColumns: readonly Column<HeldShare>[] = [
   { title: "State", of: stateMark },
 ];
 
+function linkColumn(node: Node): Column<{ readonly up: boolean }> {
+  return { title: "State", of: (link) => stateMark({ state: describeLinkState(node, link) }) };
+}
+
 const rdmaColumns: readonly Column<Node["rdmaPorts"][number]>[] = [
   { title: "Port", of: ({ name }) => name },
   { title: "Kind", of: ({ kind }) => kind },
   { title: "Rate", of: ({ up, rateGbps }) => up && rateGbps > 0 && `${rateGbps} Gbit/s`, look: "numeric" },
-  { title: "State", of: ({ up }) => stateMark({ state: up ? "up" : "down" }) },
 ];
 
 const networkColumns: readonly Column<Interface>[] = [
@@ -205,7 +194,6 @@ const networkColumns: readonly Column<Interface>[] = [
     of: ({ speedMbps }) => (speedMbps > 0 ? `${speedMbps / 1_000} Gbit/s` : ""),
     look: "numeric",
   },
-  { title: "State", of: ({ up }) => stateMark({ state: up ? "up" : "down" }) },
 ];
 
 const eventColumns = EVENT_COLUMNS.filter(({ title }) => title !== "User" && title !== "Nodes");

@@ -7,11 +7,12 @@ import { focusSearch, header, SEARCH_PLACE } from "./header.ts";
 import { JobPage } from "./job-page.ts";
 import { JobsPage } from "./jobs-page.ts";
 import type { Kind } from "./links.ts";
-import { keepToken, logInView } from "./log-in.ts";
+import { keepToken, logInView, shareLogIn } from "./log-in.ts";
 import { MeshWatch } from "./mesh-watch.ts";
 import { NodePage } from "./node-page.ts";
 import { Overview } from "./overview.ts";
 import { PoolPage } from "./pool-page.ts";
+import { onRedraw } from "./redraw.ts";
 import { place } from "./route.ts";
 import { SearchPage } from "./search-page.ts";
 import { SettingsPage } from "./settings-page.ts";
@@ -19,6 +20,7 @@ import { SweepPage } from "./sweep-page.ts";
 import { NodesPage } from "./nodes-page.ts";
 import { PoolsPage } from "./pools-page.ts";
 import { StoragePage } from "./storage-page.ts";
+import { TaskRedirect } from "./task-redirect.ts";
 import { UsagePage } from "./usage-page.ts";
 
 /** The page that the link names. It fetches its data on demand, and renders it. */
@@ -59,6 +61,10 @@ const REFRESH_EVERY_MS = 5_000;
 /** A viewer takes at most a tenth of the mesh's time in the long run, and so much at once. */
 const PAUSE_PER_WORK = 9;
 const BURST_MS = 300;
+/** A read that waits for a daemon or an election is no work of the mesh. So the shortest of so many reads counts. */
+const READS_COMPARED = 3;
+/** After this time without a reply, the page says that it may be out of date. */
+const STALL_MS = 3_000;
 
 let shownPlace = place();
 let page = pageAt(shownPlace);
@@ -67,12 +73,15 @@ let isNew = false;
 let trouble = "";
 /** The HTTPS port of a daemon wants a token. */
 let needsToken = false;
+let isStalled = false;
+let isKnown = false;
 let wake = (): void => undefined;
 let hasChanged = false;
 /** The user waits for the next read, so no pause comes before it or is owed for it. */
 let isAwaited = true;
 /** Until when (`performance.now`) the page would have to rest for all that it has read. */
 let paidUntilMs = 0;
+let readsMs: readonly number[] = Array.from({ length: READS_COMPARED }, () => 0);
 const watch = new MeshWatch(() => {
   if (!hasChanged) setTimeout(() => hasChanged && wake(), debtMs());
   hasChanged = true;
@@ -93,6 +102,8 @@ function pageAt(hash: string): Page {
   if (hash === COMPARE_PLACE) return new ComparePage();
   if (hash === "#/mesh") return new SettingsPage();
   for (const [name, open] of Object.entries(menu)) if (hash === `#/${name.toLowerCase()}`) return open();
+  const task = /^#\/job\/(\d{1,15})_(\d{1,9})$/.exec(hash);
+  if (task !== null) return new TaskRedirect(Number(task[1]), Number(task[2]));
   const [, kind = "", name = ""] = /^#\/([a-z]+)\/([\w.-]{1,253})$/.exec(hash) ?? [];
   return Object.hasOwn(pages, kind) ? pages[kind as Kind](name, readAgain) : new Overview(readAgain);
 }
@@ -100,9 +111,11 @@ function pageAt(hash: string): Page {
 function draw(): void {
   document.title = `${page.title} · gpumesh`;
   const warning = trouble !== "" && !needsToken && h("p", { role: "alert" }, trouble);
-  const main = needsToken ? logInView(trouble, () => wake()) : page.view();
+  const stall =
+    isStalled && trouble === "" && h("p", { role: "status", class: "stall" }, "Waiting for the mesh …");
+  const main = needsToken ? logInView(trouble, readAgain) : page.view();
   render(
-    [header(needsToken ? [] : Object.keys(menu)), h("main", { key: place() }, warning, main)],
+    [header(needsToken ? [] : Object.keys(menu)), h("main", { key: place() }, warning, main, stall)],
     document.body,
   );
 }
@@ -135,16 +148,26 @@ async function openLink(): Promise<void> {
   if (linkToken === undefined) return;
   history.replaceState(null, "", "#/");
   keepToken((await call<{ token: string }>("OpenLink", { linkToken })).token);
+  isKnown = false;
 }
 
+/** The watch may hang on the daemon that does not answer, so it begins anew. */
+function noteStall(): void {
+  isStalled = true;
+  watch.close();
+  draw();
+}
+
+onRedraw(draw);
+shareLogIn(() => isKnown, readAgain);
 draw();
-let isKnown = false;
 for (;;) {
   const asked = page;
   const begunMs = performance.now();
   const isFree = isAwaited;
   hasChanged = false;
   isAwaited = false;
+  const stallTimer = setTimeout(noteStall, STALL_MS);
   try {
     await openLink();
     if (!isKnown) await learnRole();
@@ -157,8 +180,10 @@ for (;;) {
     isKnown &&= !needsToken;
     trouble = error instanceof Error ? error.message : String(error);
   }
-  if (!isFree)
-    paidUntilMs = Math.max(paidUntilMs, begunMs) + (1 + PAUSE_PER_WORK) * (performance.now() - begunMs);
+  clearTimeout(stallTimer);
+  isStalled = false;
+  readsMs = [...readsMs.slice(1), trouble === "" ? performance.now() - begunMs : 0];
+  if (!isFree) paidUntilMs = Math.max(paidUntilMs, begunMs) + (1 + PAUSE_PER_WORK) * Math.min(...readsMs);
   if (asked !== page) continue;
   draw();
   if (isNew) document.querySelector("h1")?.focus({ preventScroll: true });

@@ -5,9 +5,9 @@ import type { PlannedMachine__Output as PlannedMachine } from "../proto/gen/gpum
 import type { PlanPoolReply__Output as ScalingPlan } from "../proto/gen/gpumesh/v1/PlanPoolReply.ts";
 import type { Pool__Output as Pool } from "../proto/gen/gpumesh/v1/Pool.ts";
 import type { PoolMachine__Output as PoolMachine } from "../proto/gen/gpumesh/v1/PoolMachine.ts";
-import { actionButton, type Action } from "./actions.ts";
 import { call, Refusal } from "./calls.ts";
 import { loading } from "./controls.ts";
+import { poolDrainButtons } from "./drain-buttons.ts";
 import { stateMark } from "./job-table.ts";
 import { linksTo, linkTo, withLinks } from "./links.ts";
 import { readNodes } from "./node-list.ts";
@@ -19,6 +19,7 @@ import { Chart } from "./chart.ts";
 import { titleBar, type Period } from "./choice.ts";
 import { GpuMap } from "./gpu-map.ts";
 import { GpuTimeline } from "./gpu-timeline.ts";
+import { describeMachineState } from "../model/text/machine-state.ts";
 import { describePrice, describePrices } from "../model/text/prices.ts";
 import { describeExemptJobs, describeResumableShare } from "../model/text/busy-gpus.ts";
 
@@ -64,14 +65,10 @@ export class PoolPage {
   view(): ComponentChild {
     const pool = this.#pool;
     if (pool === null) return loading();
-    const isDrained = this.#nodes.length > 0 && this.#nodes.every(({ drain }) => drain !== null);
     return h(
       "div",
       null,
-      titleBar(
-        h("h1", { tabIndex: -1 }, this.title),
-        actionButton(isDrained ? resume(pool) : drain(pool), this.#changed),
-      ),
+      titleBar(h("h1", { tabIndex: -1 }, this.title), poolDrainButtons(pool, this.#nodes, this.#changed)),
       h("p", { class: "lead" }, withLinks(leadOf(pool))),
       factsView(pool, this.#scalingPlan),
       this.#history !== null && historyView(this.#history, this.#timeline.period),
@@ -126,20 +123,6 @@ function leadOf({ trouble, leaving, nodes, ready }: Pool): string {
   return ready === nodes ? "All its nodes take jobs." : `${ready} of ${nodes} nodes take jobs.`;
 }
 
-function drain({ name }: Pool): Action {
-  const question = `Drain all nodes of pool ${name}? Their jobs finish, and they take no new ones. You can give a reason:`;
-  const request = (): object | null => {
-    const reason = prompt(question);
-    return reason === null ? null : { pool: name, reason };
-  };
-  return { title: "Drain", needs: "operator", call: "DrainNodes", request };
-}
-
-function resume({ name }: Pool): Action {
-  const request = (): object => ({ pool: name });
-  return { title: "Resume", needs: "operator", call: "ResumeNodes", request };
-}
-
 function factsView(pool: Pool, scalingPlan: ScalingPlan | null): ComponentChild {
   const { plan } = pool;
   const exempt = pool.preemption ? (pool.busyGpus?.exempt ?? []) : [];
@@ -154,6 +137,7 @@ function factsView(pool: Pool, scalingPlan: ScalingPlan | null): ComponentChild 
       "Exempt",
       exempt.length === 0 ? "" : exempt.map((jobs) => h("div", null, withLinks(describeExemptJobs(jobs)))),
     ],
+    ["Limits", pool.limits ?? ""],
     ["Set-up task", pool.setupTask],
     ["Health checks", pool.healthChecks.join(", ")],
     ["Volumes", pool.volumes.join(", ")],
@@ -161,6 +145,7 @@ function factsView(pool: Pool, scalingPlan: ScalingPlan | null): ComponentChild 
     ["Size", plan?.size ?? ""],
     ["Dedicated", limits(plan?.dedicatedLeast, plan?.dedicatedMost)],
     ["Spot", limits(plan?.spotLeast, plan?.spotMost)],
+    ["Idle time", plan ? span((plan.idleSeconds ?? 0) * 1_000) : ""],
     ["Price of a machine", describePrices(plan ?? {})],
     ["Cost now", describePrice(pool.costPerHour)],
     ["Jobs that get no machine", scalingPlan?.unserved.length ? linksTo("job", scalingPlan.unserved) : ""],
@@ -174,7 +159,7 @@ const machineColumns: readonly Column<PoolMachine>[] = [
   { title: "Idle since", of: ({ idleSinceMs }) => ago(idleSinceMs), look: "fact" },
   {
     title: "State",
-    of: ({ state, reason, stays }) => [stateMark({ state }), withLinks(stays ?? reason)],
+    of: ({ state, reason, stays }) => [stateMark({ state: describeMachineState(state) }), withLinks(stays ?? reason)],
     look: "reason",
   },
 ];

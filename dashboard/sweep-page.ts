@@ -4,6 +4,7 @@ import type { ListJobsReply__Output as JobList } from "../proto/gen/gpumesh/v1/L
 import type { Sweep__Output as Sweep } from "../proto/gen/gpumesh/v1/Sweep.ts";
 import { actionButton, type Action } from "./actions.ts";
 import { ago } from "./amounts.ts";
+import { confirmCancel } from "./job-actions.ts";
 import { call } from "./calls.ts";
 import { filterBox, loading } from "./controls.ts";
 import { titleBar } from "./choice.ts";
@@ -132,8 +133,10 @@ function hasFailures({ trialsByState: { failed = 0, cancelled = 0 }, stoppedEarl
 }
 
 function stop({ id, name }: Sweep): Action {
-  const request = (): object | null =>
-    confirm(`End all trials of sweep ${id} (${name}), and submit no more?`) ? { sweepId: id } : null;
+  const request = async (): Promise<object | null> =>
+    (await confirmCancel(`End all trials of sweep ${id} (${name}), and submit no more?`, [id]))
+      ? { sweepId: id }
+      : null;
   return { title: "Stop sweep", needs: "contributor", call: "StopSweep", request };
 }
 

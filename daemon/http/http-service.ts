@@ -56,7 +56,7 @@ export class HttpService {
       try {
         if (this.#leads()) return await this.#answer(request, signal);
         const leader = this.#leader();
-        if (leader !== null) return await forwarded(leader, request, signal);
+        if (leader !== null) return await this.#forward(leader, request, signal);
       } catch (error) {
         if (callErrorOf(error).code !== status.UNAVAILABLE) throw error;
       }
@@ -112,6 +112,20 @@ export class HttpService {
         );
       },
     };
+  }
+
+  /** A frozen leader keeps its connections open, so the wait for its answer ends when another leads. */
+  async #forward(leader: PeerClient, request: PortRequest, signal: AbortSignal): Promise<PortResponse> {
+    const { leaderName } = this.#options;
+    const [asked, deposed] = [leaderName(), new AbortController()];
+    const timer = setInterval(() => (leaderName() ?? asked) !== asked && deposed.abort(), ASK_AGAIN_MS);
+    try {
+      return await forwarded(leader, request, AbortSignal.any([signal, deposed.signal]));
+    } catch (error) {
+      throw deposed.signal.aborted ? new CallError(status.UNAVAILABLE, "the leader changed") : error;
+    } finally {
+      clearInterval(timer);
+    }
   }
 
   #leads(): boolean {

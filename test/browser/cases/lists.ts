@@ -35,7 +35,7 @@ export function listCases(): void {
     await page.getByLabel("Filter by").fill("bulk-");
     await expect.poll(() => column(page, "Size"), PATIENT).toEqual(["2 GPUs", "2 GPUs"]);
     page.on("dialog", (dialog) => void dialog.accept());
-    await page.getByRole("button", { name: "Cancel", exact: true }).click();
+    await page.getByRole("button", { name: /^Cancel 2 of \d+$/ }).click();
     for (const id of ids) await mesh.inState(id, "cancelled");
     expect((await mesh.client.job(2)).state).toBe("queued");
   });
