@@ -1,7 +1,7 @@
 import { h, type ComponentChild } from "preact";
 import type { Gpu__Output as Gpu } from "../proto/gen/gpumesh/v1/Gpu.ts";
 import type { Node__Output as Node } from "../proto/gen/gpumesh/v1/Node.ts";
-import { describeGpuState } from "../model/text/gpu-state.ts";
+import { describeGpuState } from "../model/text/device-state.ts";
 import { meter } from "./amounts.ts";
 import { Choice, titleBar } from "./choice.ts";
 import { stateMark } from "./job-table.ts";

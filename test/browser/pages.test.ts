@@ -15,7 +15,7 @@ const pages = {
   jobs: "1 CPU slot each",
   "job/1": "loss=1",
   "job/2": "Nodes considered",
-  "node/n1": "became ",
+  "node/n1": "node n1 takes jobs",
   "pool/default": "take jobs",
   "sweep/3": "0.01",
   nodes: "draining",

@@ -1,6 +1,6 @@
 import { formatIndexes, indexSet } from "../../../model/index-set.ts";
 import { describeReservation } from "../../../model/node/reservation.ts";
-import { describeGpuState } from "../../../model/text/gpu-state.ts";
+import { describeGpuState, describeLinkState } from "../../../model/text/device-state.ts";
 import type { Gpu, HeldShare, Leftovers, Node } from "../../client/client.ts";
 import { formatBytes } from "../../../runtime/byte-size.ts";
 import { facts, table } from "../../output/table.ts";
@@ -50,8 +50,20 @@ export function describeNode(node: Node, leftovers: Leftovers | null = null): st
     );
   const readings = node.gpus.flatMap(readingRows);
   if (readings.length > 0) parts.push(table(READING_TITLES, readings));
-  if (node.interfaces.length > 0) parts.push(table(INTERFACE_TITLES, node.interfaces.map(interfaceRow)));
-  if (node.rdmaPorts.length > 0) parts.push(table(RDMA_TITLES, node.rdmaPorts.map(rdmaRow)));
+  if (node.interfaces.length > 0)
+    parts.push(
+      table(
+        INTERFACE_TITLES,
+        node.interfaces.map((network) => [...interfaceRow(network), describeLinkState(node, network)]),
+      ),
+    );
+  if (node.rdmaPorts.length > 0)
+    parts.push(
+      table(
+        RDMA_TITLES,
+        node.rdmaPorts.map((port) => [...rdmaRow(port), describeLinkState(node, port)]),
+      ),
+    );
   const { command, purpose } = nextStep(node);
   return [...parts, `${visible(`Next: ${command}   ${purpose}`)}\n`].join("\n");
 }
@@ -209,7 +221,7 @@ function readingRows({ index, reading }: Gpu): readonly (readonly string[])[] {
 const RDMA_TITLES = ["RDMA PORT", "KIND", "RATE", "STATE"];
 
 function rdmaRow({ name, kind, rateGbps, up }: Node["rdmaPorts"][number]): readonly string[] {
-  return [name, kind, up && rateGbps > 0 ? `${rateGbps} Gbit/s` : "", up ? "up" : "down"];
+  return [name, kind, up && rateGbps > 0 ? `${rateGbps} Gbit/s` : ""];
 }
 
 const INTERFACE_TITLES = ["INTERFACE", "ADDRESS", "SUBNET", "SPEED", "STATE"];
@@ -220,6 +232,5 @@ function interfaceRow(network: Node["interfaces"][number]): readonly string[] {
     network.address,
     network.cidr,
     network.speedMbps === 0 ? "" : `${network.speedMbps} Mbit/s`,
-    network.up ? "up" : "down",
   ];
 }

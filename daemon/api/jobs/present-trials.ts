@@ -1,4 +1,5 @@
 import { activeAttempt, type JobSummary } from "../../../model/job/job.ts";
+import { hasTrialsLeft, type Sweep as SweepRecord } from "../../../model/job/sweep.ts";
 import { bestTrial, rankTrials } from "../../../model/job/trial-ranking.ts";
 import { parseMetricReading } from "../../../model/schemas.ts";
 import type { Sweep } from "../../../proto/gen/gpumesh/v1/Sweep.ts";
@@ -27,6 +28,13 @@ export function withLiveReading(job: JobSummary, activityOf: ApiContext["activit
   const json = attempt && head && activityOf(head.node, job.id, attempt.number)?.readingJson;
   const parsed = json ? parseMetricReading(json) : null;
   return parsed?.kind === "value" ? { ...job, reading: parsed.value } : job;
+}
+
+/** The holder of a sweep. A sweep that has submitted all its trials has no hold of its own: each queued trial has one. */
+export function findHolder(sweep: SweepRecord, trials: Iterable<JobSummary>): string | undefined {
+  if (sweep.held !== undefined || hasTrialsLeft(sweep)) return sweep.held?.by;
+  const queued = [...trials].filter(({ state }) => state.kind === "queued");
+  return queued.every(({ held }) => held !== undefined) ? queued[0]?.held?.by : undefined;
 }
 
 /** The results so far of a sweep that has a metric. */

@@ -31,7 +31,7 @@ import {
   sweepSources,
 } from "./sweep-attachments.ts";
 import { hidesCredentials } from "./job-secrets.ts";
-import { presentResults, withLiveReading } from "./present-trials.ts";
+import { findHolder, presentResults, withLiveReading } from "./present-trials.ts";
 import { defined } from "../../../model/defined.ts";
 import { confinementOf, findSubmitterRights } from "../../../model/users/confinement.ts";
 import { isConfined, seenBy, type Principal } from "../../../model/users/principal.ts";
@@ -268,7 +268,7 @@ export function presentSweep(
     submittedAtMs: sweep.submittedAt,
     submittedBy: sweep.submittedBy,
     stopped: sweep.stopped ?? "",
-    ...(sweep.held && { heldBy: sweep.held.by }),
+    ...defined({ heldBy: findHolder(sweep, view.trialsOf(sweep.id).values()) }),
     sweepFile: "",
     ended: isOver(view, sweep),
     ...defined({ earlyStopping, maxFailures, export: describeGroupExport(view, sweep.id) }),
