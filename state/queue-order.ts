@@ -85,7 +85,8 @@ export function lagsAt(
 
 /**
  * A reservation drains its nodes, which lowers the term for holding of those who ran there. They would pass the job,
- * fill the nodes again, and so on. So the job gains as much as they can.
+ * fill the nodes again, and so on. So the job gains as much as they can. Its place decides which nodes it reserves, so
+ * the credit counts the whole pool: it must not depend on those nodes.
  */
 export function reservedCreditMs(
   view: Pick<StateView, "freeCapacities" | "poolSize">,
@@ -93,12 +94,16 @@ export function reservedCreditMs(
 ): number {
   const reservation = findReservation(job);
   if (reservation?.kind !== "future") return 0;
-  const nodes = view.freeCapacities();
-  const idle = { gpuThousandths: 0, slots: 0 };
-  for (const { node, gpus, slots } of reservation.parts) {
-    const { freeGpus = 0, freeSlots = 0 } = nodes.get(node)?.traits ?? {};
-    idle.gpuThousandths += Math.min(gpus, freeGpus) * WHOLE_GPU;
-    idle.slots += Math.min(slots, freeSlots);
-  }
-  return HELD_PENALTY_MS * poolPart(idle, view.poolSize(job.spec.pool));
+  const { pool } = job.spec;
+  const groups = [...view.freeCapacities().groups(job)].filter(({ traits }) => traits.pool === pool);
+  const countIdle = (reserved: "gpus" | "slots", free: "freeGpus" | "freeSlots"): number =>
+    Math.min(
+      reservation.parts.reduce((sum, part) => sum + part[reserved], 0),
+      groups.reduce((sum, { size, traits }) => sum + size * traits[free], 0),
+    );
+  const idle = {
+    gpuThousandths: countIdle("gpus", "freeGpus") * WHOLE_GPU,
+    slots: countIdle("slots", "freeSlots"),
+  };
+  return HELD_PENALTY_MS * poolPart(idle, view.poolSize(pool));
 }
