@@ -9,6 +9,7 @@ import { planReturn } from "./idle-gpus.ts";
 import { PendingReleases } from "./pending-releases.ts";
 import type { Planning } from "./planning.ts";
 import { holdingOf } from "./shares.ts";
+import { hasShortLimit } from "../../model/job/short-job.ts";
 
 /** Why the running job could not start again on its own nodes after the short one; null if it could. */
 export function whyNoReturn(
@@ -17,6 +18,8 @@ export function whyNoReturn(
   short: JobRecord,
 ): string | null {
   if (victim.spec.component !== undefined) return "has components, which do not stop for a short job";
+  // It may run on the GPUs to which its own victim returns.
+  if (hasShortLimit(victim)) return "is a short job itself";
   if (isOnReservation(view, victim)) return "backfill has no GPUs to return to after a short job";
   // The short job may prepare for as long as it may run.
   const latest = planReturn(short, planReturn(short, now)) + RETURN_OVERDUE_MS;
