@@ -78,7 +78,9 @@ describe("a session", () => {
     expect(stateOf()).toBe("ready");
     await vi.advanceTimersByTimeAsync(SLACK_MS);
     expect(stateOf()).toBe("lost");
-    expect(store.view().nodes.get(n1)?.state).toMatchObject({ reason: expect.stringContaining("8.6 s") });
+    expect(store.view().nodes.get(n1)?.state).toMatchObject({
+      reason: "no heartbeat since 2023-11-14T22:13:11Z",
+    });
     expect(stateOf(n2)).toBe("lost");
   });
 
