@@ -159,7 +159,10 @@ const machineColumns: readonly Column<PoolMachine>[] = [
   { title: "Idle since", of: ({ idleSinceMs }) => ago(idleSinceMs), look: "fact" },
   {
     title: "State",
-    of: ({ state, reason, stays }) => [stateMark({ state: describeMachineState(state) }), withLinks(stays ?? reason)],
+    of: ({ state, reason, stays }) => [
+      stateMark({ state: describeMachineState(state) }),
+      withLinks(stays ?? reason),
+    ],
     look: "reason",
   },
 ];

@@ -211,7 +211,11 @@ export interface Mesh
   checkpointed(id: number): Promise<void>;
   /** One page of jobs in short, with a row for each array and sweep. */
   searchJobs(
-    search: Pick<JobsOptions, "filter" | "limit"> & { readonly states?: string[]; readonly arrayId?: number },
+    search: Pick<JobsOptions, "filter" | "limit"> & {
+      readonly states?: string[];
+      readonly arrayId?: number;
+      readonly withFailedTasks?: boolean;
+    },
   ): Promise<SearchJobsReply__Output>;
   status(): Promise<MeshStatus>;
   /** The members of raft, and the change to them that is under way. */
