@@ -4,7 +4,7 @@ import { countUpTo, type Curve } from "./curve.ts";
 export interface AttemptCurve {
   /** Such as `attempt 2`. */
   readonly label: string;
-  /** Null unless each report has a higher step than the one before. */
+  /** Null unless the steps rise. */
   readonly steps: readonly number[] | null;
   readonly values: readonly number[];
   /** For each known checkpoint, the number of reports before it. */
@@ -40,15 +40,16 @@ export function joinAttempts(all: readonly AttemptCurve[]): JoinedCurve {
     const own = hasSteps && steps ? steps : values.map((_, index) => length + index + 1);
     const [first = 0] = own;
     let kept = countUpTo(xs.subarray(0, length), first);
-    if (xs[kept - 1] === first) kept--;
+    while (xs[kept - 1] === first) kept--;
     const fork = Math.max(0, kept - 1);
     if (kept < length) repeated.push({ xs: xs.slice(fork, length), ys: ys.slice(fork, length) });
     xs.set(own, kept);
     ys.set(values, kept);
     length = kept + values.length;
     if (nth > 0) marks.push({ kind: "restart", x: first, label });
-    for (const reports of saves)
-      marks.push({ kind: "checkpoint", x: own[Math.max(0, reports - 1)] ?? first, label });
+    // A log whose times are unknown has no reports before any checkpoint.
+    for (const x of saves.flatMap((reports) => own[reports - 1] ?? []))
+      marks.push({ kind: "checkpoint", x, label });
   }
   return { curve: { xs: xs.subarray(0, length), ys: ys.subarray(0, length) }, repeated, marks, hasSteps };
 }

@@ -32,8 +32,12 @@ export async function messagesOf<Message>(name: string, request: object): Promis
 }
 
 /** The same messages as they arrive. */
-export async function* streamMessages<Message>(name: string, request: object): AsyncGenerator<Message, void> {
-  const reader = (await post(name, request)).body?.getReader();
+export async function* streamMessages<Message>(
+  name: string,
+  request: object,
+  signal: AbortSignal | null = null,
+): AsyncGenerator<Message, void> {
+  const reader = (await post(name, request, signal)).body?.getReader();
   let rest = new Uint8Array();
   for (let next; (next = (await reader?.read())?.value) !== undefined;) {
     const joined = new Uint8Array(rest.length + next.length);

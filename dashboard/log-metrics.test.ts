@@ -10,6 +10,7 @@ function read(...pieces: readonly string[]): LogMetrics {
 
 it.each([
   ["by its steps", "seed=1\nstep=10 loss=3\nstep=20 loss=2\n", "step 10,20 3,2"],
+  ["of two ranks", "step=1 loss=3\nstep=1 loss=4\nstep=2 loss=2\n", "step 1,1,2 3,4,2"],
   ["without steps", '{"loss": 3}\n\u001B[1mloss\u001B[0m: tensor(2)\n', "step none 3,2"],
   ["several times in an epoch", "epoch 1 loss=3\nepoch 1 loss=2\n", "epoch none 3,2"],
   ["by steps within an epoch", "epoch 1 step 5 loss=3\nepoch 1 step 9 loss=2\n", "step 5,9 3,2"],

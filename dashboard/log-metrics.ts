@@ -19,7 +19,7 @@ interface Piece {
 
 export interface Reports {
   readonly unit: "epoch" | "step";
-  /** Null unless each report has a higher step than the one before. */
+  /** Null unless the steps rise. */
   readonly steps: readonly number[] | null;
   readonly values: readonly number[];
 }
@@ -123,18 +123,29 @@ class MetricReports {
   /** After each piece that has reports: its offset, and their number so far. */
   readonly #ends: number[] = [];
   readonly #counts: number[] = [];
-  #hasSteps = true;
+  #isOrdered = true;
+  /** The number of reports at the step of the one before. */
+  #repeats = 0;
   #hasEpochs = false;
   /** The last report is that of a progress bar, and may still change. */
   #isLastPending = false;
 
   constructor(name: string, step: string | undefined) {
-    this.#reader = new OutputReader({ name, ...(step && { step }) }, (point) => this.#add(point));
+    this.#reader = new OutputReader({ name, ...(step && { step }) }, (point) => {
+      if (point.step === this.#steps.at(-1)) this.#repeats++;
+      this.#add(point);
+    });
     this.#isStepNamed = step !== undefined;
   }
 
   get repeatsEpoch(): boolean {
     return this.#hasEpochs && !this.#hasSteps;
+  }
+
+  /** Ranks may each report a step, and a summary may follow the last. Many reports in one epoch need another axis. */
+  get #hasSteps(): boolean {
+    const distinct = this.#steps.length - this.#repeats;
+    return this.#isOrdered && (this.#repeats === 0 || distinct > (this.#hasEpochs ? this.#repeats : 1));
   }
 
   push({ text, end }: Piece): void {
@@ -163,7 +174,7 @@ class MetricReports {
   }
 
   #add({ step, value, isCounted }: MetricPoint): void {
-    this.#hasSteps &&= !isCounted && step > (this.#steps.at(-1) ?? -1);
+    this.#isOrdered &&= !isCounted && step >= (this.#steps.at(-1) ?? -1);
     this.#steps.push(step);
     this.#values.push(value);
   }

@@ -36,6 +36,7 @@ interface Stroke {
 
 /** A zoom ends at this share of all x, well before the precision of numbers does. */
 const ZOOM_SHARE_MIN = 1e-7;
+const TURNS_MAX = 200;
 
 /** The canvas of a chart. uPlot gets only the points that the pixels in view can show. */
 export class Plot extends Component<Props> {
@@ -48,6 +49,7 @@ export class Plot extends Component<Props> {
     this.#plot?.setSize({ width, height });
     if (isOther) this.#update();
   };
+  readonly #colours = new Map<string, string>();
   #plot: uPlot | null = null;
   /** A plot's series and scales are fixed, so others make a new plot. */
   #layout = "";
@@ -81,15 +83,24 @@ export class Plot extends Component<Props> {
     const strokes = lines.filter(({ isHidden }) => !isHidden).flatMap(listStrokes);
     const ends = strokes.flatMap(({ curve: { xs } }) => [xs[0] ?? [], xs[xs.length - 1] ?? []].flat());
     if (ends.length > 0) this.#whole = [Math.min(...ends), Math.max(...ends)];
-    const data = shape ? stack(strokes) : this.#sample(strokes, host.clientWidth);
+    const data = shape ? stack(strokes) : this.#sample(strokes, this.#plot?.width ?? host.clientWidth);
     const layout = JSON.stringify([scale, strokes.map(({ colour, look }) => [colour, look])]);
-    if (layout === this.#layout) return this.#plot?.setData(data);
+    if (this.#plot === null || layout !== this.#layout) {
+      this.#plot?.destroy();
+      this.#plot = this.#create(host, strokes, data);
+    } else this.#plot.setData(data);
     this.#layout = layout;
-    this.#plot?.destroy();
-    this.#plot = new uPlot(this.#options(host, strokes), data, host);
-    if (shape === "bars") return;
-    this.#plot.over.addEventListener("dblclick", () => this.props.onZoom(null));
-    listenToTouches(this.#plot, (range) => this.#zoom(range));
+    // uPlot draws after this turn.
+    for (const [nth, series] of this.#plot.series.slice(1).entries())
+      if (!shape) series.width = strokes[nth]?.look === "line" && !isNoisy(data[nth + 1] ?? []) ? 2 : 1;
+  }
+
+  #create(host: HTMLElement, strokes: readonly Stroke[], data: uPlot.AlignedData): uPlot {
+    const plot = new uPlot(this.#options(host, strokes), data, host);
+    if (this.props.shape === "bars") return plot;
+    plot.over.addEventListener("dblclick", () => this.props.onZoom(null));
+    listenToTouches(plot, (range) => this.#zoom(range));
+    return plot;
   }
 
   #sample(strokes: readonly Stroke[], width: number): uPlot.AlignedData {
@@ -113,10 +124,14 @@ export class Plot extends Component<Props> {
   #options(host: HTMLElement, strokes: readonly Stroke[]): uPlot.Options {
     const { shape, scale, isTime = false } = this.props;
     const isBars = shape === "bars";
-    // A canvas knows neither variables nor themes, so an element resolves the colour for each drawing.
+    // A canvas knows neither variables nor themes, so an element resolves each colour.
     const paint = (colour: string) => (): string => {
-      host.style.color = colour;
-      return getComputedStyle(host).color;
+      const key = `${this.#theme.matches} ${colour}`;
+      if (!this.#colours.has(key)) {
+        host.style.color = colour;
+        this.#colours.set(key, getComputedStyle(host).color);
+      }
+      return this.#colours.get(key) ?? colour;
     };
     const series = strokes.map(({ colour, look }) => seriesOptions(shape, look, paint(colour)));
     const select = (plot: uPlot): void => {
@@ -164,6 +179,13 @@ function listStrokes({ curve, smoothed, repeated = [], colour, isFaded }: Line):
   ];
 }
 
+/** A thick line that goes up and down this much is a blot, and a canvas takes many times longer to draw it. */
+function isNoisy(values: ArrayLike<number | null | undefined>): boolean {
+  const ys = Array.from(values).filter((y) => typeof y === "number");
+  const turns = ys.filter((y, nth) => (y - (ys[nth - 1] ?? y)) * ((ys[nth + 1] ?? y) - y) < 0);
+  return turns.length > TURNS_MAX;
+}
+
 function faint(colour: string, percent: number): string {
   return `color-mix(in srgb, ${colour} ${percent}%, transparent)`;
 }
@@ -179,7 +201,7 @@ function stack(strokes: readonly Stroke[]): uPlot.AlignedData {
 function seriesOptions(shape: Props["shape"], look: Stroke["look"], colour: () => string): uPlot.Series {
   const paths =
     shape === "bars" ? uPlot.paths.bars?.({ size: [0.7, 64] }) : shape && uPlot.paths.stepped?.({ align: 1 });
-  const line = { width: look === "line" ? 2 : 1, stroke: colour, ...(look === "dotted" && { dash: [3, 3] }) };
+  const line = { stroke: colour, ...(look === "dotted" && { dash: [3, 3] }) };
   return { ...(shape ? { width: 0, fill: colour } : line), ...(paths && { paths }), points: { show: false } };
 }
 

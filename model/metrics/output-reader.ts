@@ -82,14 +82,14 @@ export class OutputReader {
 
   #read(raw: string, isOverwritten: boolean): void {
     if (raw.length < "a=1".length) return;
-    const line = raw.replaceAll(ESCAPE_SEQUENCE, "");
+    const line = raw.includes(ESCAPE) ? raw.replaceAll(ESCAPE_SEQUENCE, "") : raw;
     const [, assigned] = this.#value.exec(line) ?? [];
     if (assigned !== undefined) this.#spaced = undefined;
     const value = assigned ?? this.#spaced?.exec(line)?.[1];
     if (value === undefined) return this.#readOther(line);
     const own = this.#steps.map((pattern) => pattern.exec(line)?.[2]).find((step) => step !== undefined);
     if (own !== undefined) this.#step = parseNumber(own);
-    const [, list] = this.#list.exec(line) ?? [];
+    const [, list] = (line.includes("[") && this.#list.exec(line)) || [];
     if (list !== undefined) return this.#readHistory(list);
     this.#note(parseNumber(value));
     // A nested bar of tqdm writes a line break, and moves the cursor up again.
@@ -174,6 +174,8 @@ function literal(text: string): string {
 }
 
 function parseNumber(written: string): number {
+  // Most numbers are plain, and a chart may read millions.
+  if (!Number.isNaN(Number(written))) return Number(written);
   const text = written.replace("−", "-");
   const plain = text.replaceAll(",", HAS_THOUSANDS.test(text) ? "" : ".");
   return Number(plain.replace(/d/i, "e").replace(/inf.*/i, "Infinity"));

@@ -1,6 +1,7 @@
 // Needs: chromium
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
+import { chartCases } from "./cases/charts.ts";
 import { fleetCases } from "./cases/fleet.ts";
 import { jobCases } from "./cases/job.ts";
 import { listCases } from "./cases/lists.ts";
@@ -55,6 +56,7 @@ describe("fleet", fleetCases);
 describe("job", jobCases);
 describe("lists", listCases);
 describe("numbers", numberCases);
+describe("charts", chartCases);
 describe("storage", storageCases);
 
 it("the HTTPS port shows the page to those who have a token, with the buttons of its role", async () => {

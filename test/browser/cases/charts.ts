@@ -13,7 +13,8 @@ export function chartCases(): void {
     const script = [
       'say() { for s in $(seq $1 $2); do echo "step=$s loss=${3:-0.33$((s % 5))} norm=$((s * s * s))"; done; }',
       "if [ -e out/saved ]; then say 21 39; say 40 50 nan; exit; fi",
-      'say 1 20; mkdir -p out; echo 20 > out/saved; touch "$GPUMESH_CHECKPOINT_MARK"',
+      // The times of a log are exact to a second.
+      'say 1 20; sleep 2; mkdir -p out; echo 20 > out/saved; touch "$GPUMESH_CHECKPOINT_MARK"',
       `until [ -e ${gate} ]; do sleep 0.1; done; say 21 30; exit 1`,
     ].join("\n");
     const folder = mkdtempSync(join(mesh.dir, "charts-"));
@@ -77,6 +78,14 @@ export function chartCases(): void {
     await expect.poll(() => small.locator("figcaption small").textContent()).toBe("21");
     await touch("touchEnd");
     await small.getByText("loss NaN since step 40").waitFor();
+
+    await mesh.inState(id, "succeeded");
+    const again = ["--resume-from", String(id), "--", "echo step=21 loss=0.2; echo step=22 loss=0.1"];
+    const next = Number(cliIn(folder, ...options, ...again));
+    await page.evaluate(`location.hash = "#/job/${next}?tab=metrics"`);
+    await loss.getByText("loss 0.1").waitFor(PATIENT);
+    await loss.getByText(`21 (job ${id}, attempt 2), 21 (job ${next}, attempt 1)`).waitFor();
+    await mesh.inState(next, "succeeded");
   });
 
   it("trials are found by name, plotted and compared when ticked, and show the CLI's NaN", async () => {
@@ -145,6 +154,7 @@ const PHONE = { width: 390, height: 844 };
 function cliIn(cwd: string, ...words: readonly string[]): string {
   return execFileSync(process.execPath, [cliProgram, "--context", mesh.contextDir, ...words], {
     cwd,
+    stdio: "pipe",
     encoding: "utf8",
   });
 }
