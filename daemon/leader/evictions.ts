@@ -1,14 +1,12 @@
 import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
-import type { DrainNodes } from "../../model/node/drain-command.ts";
+import { DRAINER, type DrainNodes } from "../../model/node/drain-command.ts";
 import { copyReserveMs, evictionDeadlineOf } from "../../model/node/notice.ts";
 import type { NodeRecord } from "../../model/node/node.ts";
 import type { StateView } from "../../state/state-view.ts";
 import type { Store } from "../state-store/store.ts";
 
 const CHECK_INTERVAL_MS = 250;
-/** The name under which the mesh drains nodes that their cloud takes away or restarts. */
-export const DRAINER = "gpumesh";
 
 export interface EvictionsOptions {
   readonly store: Store;

@@ -2,6 +2,9 @@ import type { NodeId, PoolId } from "../ids.ts";
 import type { Drain } from "./node.ts";
 import type { Reservation } from "./reservation.ts";
 
+/** The name under which the mesh drains nodes that their cloud takes away or restarts. */
+export const DRAINER = "gpumesh";
+
 /** The nodes take no new work, all of them from the same instant on. */
 export interface DrainNodes {
   readonly kind: "drainNodes";

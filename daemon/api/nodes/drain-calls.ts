@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import { unknownName } from "../../../jobfile/nearest-name.ts";
 import { isFrozen } from "../../../migration/frozen.ts";
-import type { DrainNodes } from "../../../model/node/drain-command.ts";
+import { DRAINER, type DrainNodes } from "../../../model/node/drain-command.ts";
 import { nodeId, poolId, type NodeId } from "../../../model/ids.ts";
 import type { ClearNodesRequest__Output } from "../../../proto/gen/gpumesh/v1/ClearNodesRequest.ts";
 import type { DrainNodesRequest__Output } from "../../../proto/gen/gpumesh/v1/DrainNodesRequest.ts";
@@ -12,7 +12,6 @@ import type { Principal } from "../../../model/users/principal.ts";
 import type { Store } from "../../state-store/store.ts";
 import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, freshStore, resultOf } from "../api-context.ts";
-import { DRAINER } from "../../leader/evictions.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { consensusOf } from "./mesh-calls.ts";
 import { findPoolDrain, type PoolDrain } from "./pool-drain.ts";
