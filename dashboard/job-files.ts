@@ -14,6 +14,11 @@ import { count, size } from "./words.ts";
 
 type NodeFile = JobFile & { readonly node: string };
 
+interface Piece {
+  readonly data: string;
+  readonly size: number;
+}
+
 const ROWS_MAX = 200;
 const RESULTS_MAX = 3;
 /** Each listing walks the job's folders on its nodes. */
@@ -29,9 +34,10 @@ export class JobFiles {
   /** Of the listings, and so of the downloads. */
   #attempt = 0;
   #readAtMs = -Infinity;
-  /** The percentage of each download in progress, by node and path. */
-  readonly #downloads = new Map<string, number>();
-  #trouble = "";
+  /** The progress of each download, by node and path. */
+  readonly #downloads = new Map<string, string>();
+  /** Why the last download of a file has failed, by node and path. */
+  readonly #troubles = new Map<string, string>();
 
   constructor(jobId: number, changed: () => void) {
     this.#jobId = jobId;
@@ -41,7 +47,7 @@ export class JobFiles {
   async readOn(job: Job): Promise<void> {
     const { attempt } = chooseSource(job);
     if (attempt === this.#attempt && performance.now() - this.#readAtMs < EVERY_MS) return;
-    this.#listings = await messagesOf("ListJobFiles", { jobId: this.#jobId, attempt });
+    this.#listings = await messagesOf("ListJobFiles", { jobId: this.#jobId, attempt, withInPlace: true });
     this.#attempt = attempt;
     this.#readAtMs = performance.now();
   }
@@ -78,7 +84,9 @@ export class JobFiles {
         filterBox("path", "Filter files"),
         h("span", { class: "quiet" }, shown),
       ),
-      [...faults, ...reboots, this.#trouble].filter(Boolean).map((line) => h("p", { role: "alert" }, line)),
+      [...faults, ...reboots, ...this.#troubles.values()]
+        .filter(Boolean)
+        .map((line) => h("p", { role: "alert" }, line)),
       files.length > 0 && table(columns, files.slice(0, ROWS_MAX)),
       inPlace &&
         h(
@@ -105,8 +113,8 @@ export class JobFiles {
           h("span", { class: "quiet" }, size(file.size)),
         ),
       );
-    const trouble = this.#trouble !== "" && h("p", { role: "alert" }, this.#trouble);
-    return [rows, trouble, h("a", { href: `#/job/${this.#jobId}?tab=files` }, "All files")];
+    const troubles = Array.from(this.#troubles.values(), (line) => h("p", { role: "alert" }, line));
+    return [rows, troubles, h("a", { href: `#/job/${this.#jobId}?tab=files` }, "All files")];
   }
 
   #files(): readonly NodeFile[] {
@@ -115,12 +123,17 @@ export class JobFiles {
 
   #downloadButton(file: NodeFile): ComponentChild {
     const key = `${file.node}/${file.path}`;
-    const percent = this.#downloads.get(key);
-    if (percent !== undefined) return h("button", { disabled: true }, `${percent}%`);
+    const progress = this.#downloads.get(key);
+    if (progress !== undefined) return h("button", { disabled: true }, progress);
     const onClick = (): void => {
-      this.#trouble = "";
+      this.#troubles.delete(key);
+      // The node sends nothing before a save of the file is over.
+      this.#downloads.set(key, "Waiting…");
+      this.#changed();
       this.#download(file, key)
-        .catch((error: unknown) => (this.#trouble = error instanceof Error ? error.message : String(error)))
+        .catch((error: unknown) =>
+          this.#troubles.set(key, error instanceof Error ? error.message : String(error)),
+        )
         .finally(() => {
           this.#downloads.delete(key);
           this.#changed();
@@ -129,21 +142,22 @@ export class JobFiles {
     return h("button", { onClick, "aria-label": `Download ${file.path}` }, "Download");
   }
 
-  async #download({ node, path, size: total }: NodeFile, key: string): Promise<void> {
+  async #download({ node, path }: NodeFile, key: string): Promise<void> {
     const request = { jobId: this.#jobId, attempt: this.#attempt, node, path };
     // Browsers move blobs to the disk when they take too much memory.
     const pieces: Blob[] = [];
     let bytes = 0;
-    for await (const { data } of streamMessages<{ readonly data: string }>("ReadJobFile", request)) {
+    for await (const { data, size: total } of streamMessages<Piece>("ReadJobFile", request)) {
       const piece = new Blob([bytesOf(data)]);
       pieces.push(piece);
       bytes += piece.size;
-      const percent = Math.floor((100 * bytes) / Math.max(bytes, total));
+      const percent = `${Math.floor((100 * bytes) / Math.max(bytes, total))}%`;
       if (percent === this.#downloads.get(key)) continue;
       this.#downloads.set(key, percent);
       this.#changed();
     }
-    const content = URL.createObjectURL(new Blob(pieces));
+    // Without a type, Chromium adds .txt to a name that has no ending.
+    const content = URL.createObjectURL(new Blob(pieces, { type: "application/octet-stream" }));
     const link = document.createElement("a");
     link.href = content;
     link.download = path.split("/").at(-1) ?? "file";

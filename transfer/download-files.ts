@@ -17,6 +17,8 @@ export interface Download {
   readonly size: number;
   /** A file here, whose folder exists. If the file exists too, it is the start of the download. */
   readonly to: fs.PathLike;
+  /** As listed, of a file that may still change. */
+  readonly version?: string | undefined;
   /** The digests of its blocks, if they are known. */
   readonly blocks?: readonly string[] | undefined;
 }
@@ -67,13 +69,13 @@ export async function downloadFiles<D extends Download>(
   };
   const isFull = (): boolean => windowBytes >= WINDOW_BYTES || window.length >= REQUESTS_AT_ONCE;
   for await (const download of downloads) {
-    const { path, size, to, blocks } = download;
+    const { path, size, to, blocks, version } = download;
     await shareThread();
     if (blocks !== undefined) await keepIntactStart(to, blocks);
     let offset = Math.min(size, fs.lstatSync(to, { throwIfNoEntry: false })?.size ?? 0);
     do {
       const length = Math.min(BLOCK_BYTES - (offset % BLOCK_BYTES), size - offset);
-      const reply = length === 0 ? NO_DATA : stream.request({ verb: "read", path, offset, length });
+      const reply = length === 0 ? NO_DATA : stream.request({ verb: "read", path, offset, length, version });
       window.push({ download, offset, length, reply });
       offset += length;
       windowBytes += length;

@@ -30,8 +30,14 @@ export type Request =
   | { readonly verb: "list" }
   /** The next block of those files' manifest; no data after the last. */
   | { readonly verb: "manifest" }
-  /** Bytes of a file, within one block. */
-  | { readonly verb: "read"; readonly path: string; readonly offset: number; readonly length: number };
+  /** Bytes of a file, within one block. With `version`, a job's file is refused in any other. */
+  | {
+      readonly verb: "read";
+      readonly path: string;
+      readonly offset: number;
+      readonly length: number;
+      readonly version?: string | undefined;
+    };
 
 /** A node's permission to open one stream. */
 export interface Grant {

@@ -482,6 +482,8 @@ class Mesh:
         job, path = self._number(job), os.fspath(path)
         files, faults = self._list_files(job, attempt or 0)
         folder = _find_folder(_filter_node(files, node), path)
+        if folder and any(one.get("version") == "saving" for _, one in _list_folder(_filter_node(files, node), folder)):
+            files, faults = self._list_files(job, files[0]["attempt"], await_save=True)
         if folder and faults:
             raise GpumeshError("unavailable", f"{folder} may lack files ({faults}): gpumesh job files get fetches the others")
         if folder:
@@ -494,10 +496,13 @@ class Mesh:
         part = Path(to).with_name(f".{uuid.uuid4().hex}.part")
         try:
             with part.open("w+b") as file:
-                file.writelines(self._read_file(job, found))
-                # A file that has only grown, such as a log, still begins with the same bytes.
-                is_same = file.tell() == found["size"] and found in self._list_files(job, found["attempt"])[0]
-                if not is_same and not _begins_with(self._read_file(job, found), file):
+                read = dict(found, version="")
+                file.writelines(self._read_file(job, read))
+                # A node of release 0.8.0 proves no version. A log that has only grown still begins with the same bytes.
+                is_same = read["version"] or "version" in found or (
+                    file.tell() == found["size"] and found in self._list_files(job, found["attempt"])[0]
+                )
+                if not is_same and not _begins_with(self._read_file(job, read), file):
                     raise GpumeshError("aborted", f"job {job} changed {path} during the download: try again")
             os.replace(part, to)
         finally:
@@ -571,9 +576,15 @@ class Mesh:
             raise GpumeshError("not_found", f"there is no job {job}")
         return found[0]["id"]
 
-    def _list_files(self, job, attempt):
+    def _list_files(self, job, attempt, await_save=False):
         """The files, and a text on the nodes that could not list theirs."""
-        messages = list(self._stream("ListJobFiles", jobId=job, attempt=attempt))
+        try:
+            messages = list(self._stream("ListJobFiles", jobId=job, attempt=attempt, withInPlace=True, awaitSave=await_save))
+        except GpumeshError as error:
+            # A daemon of release 0.8.0 refuses those fields.
+            if error.code != "invalid_argument":
+                raise
+            messages = list(self._stream("ListJobFiles", jobId=job, attempt=attempt))
         for node in (message["node"] for message in messages if message.get("mayBeTruncated")):
             warnings.warn(f"{node} rebooted during job {job}, so its newest files may be truncated", stacklevel=3)
         faults = "; ".join("{node}: {fault}".format(**message) for message in messages if message["fault"])
@@ -594,17 +605,19 @@ class Mesh:
                 path = Path(draft, "folder", name)
                 if path.exists():
                     with path.open("rb") as file:
-                        is_same = path.stat().st_size == found["size"] and _begins_with(self._read_file(job, found), file)
+                        is_same = path.stat().st_size == found["size"] and _begins_with(self._read_file(job, dict(found)), file)
                     if not is_same:
                         raise GpumeshError("failed_precondition", f"the nodes of job {job} differ in {folder}/{name}: give node")
                     continue
                 path.parent.mkdir(parents=True, exist_ok=True)
                 with open(path, "wb", opener=functools.partial(os.open, mode=found["mode"] & 0o777 | 0o600)) as file:
-                    file.writelines(self._read_file(job, found))
+                    file.writelines(self._read_file(job, dict(found)))
                     has_sizes = has_sizes and file.tell() == found["size"]
-            now = _list_folder(_filter_node(self._list_files(job, files[0]["attempt"])[0], node), folder)
-            if not has_sizes or sorted(map(repr, now)) != sorted(map(repr, listed)):
-                raise GpumeshError("aborted", f"job {job} changed {folder} during the download: try again")
+            # A node of release 0.8.0 lists no versions, and so proves none.
+            if not all("version" in found for _, found in listed):
+                now = _list_folder(_filter_node(self._list_files(job, files[0]["attempt"])[0], node), folder)
+                if not has_sizes or sorted(map(repr, now)) != sorted(map(repr, listed)):
+                    raise GpumeshError("aborted", f"job {job} changed {folder} during the download: try again")
             Path(draft, "folder").rename(to)
 
     def _find_file(self, job, path, node, attempt, files, faults):
@@ -632,12 +645,13 @@ class Mesh:
         return f"job {job} has no file {path}; files() lists them"
 
     def _read_file(self, job, file):
-        """Its bytes, which go on where a connection broke."""
-        source = {name: file[name] for name in ("attempt", "node", "path")}
+        """Its bytes, which go on where a connection broke. Sets the file's version to the one that comes."""
         offset, failed_at = 0, math.inf
         while True:
+            source = {name: file[name] for name in ("attempt", "node", "path", "version") if file.get(name)}
             try:
                 for piece in self._stream("ReadJobFile", jobId=job, offset=offset, **source):
+                    file["version"] = piece.get("version", "")
                     data = base64.b64decode(piece["data"])
                     offset, failed_at = offset + len(data), math.inf
                     yield data

@@ -2,7 +2,7 @@
 import { mayHaveSaved, type SaversEnd } from "../../model/job/savers.ts";
 import { declaresSaveOnNotice, endsOnPreemptWithSave } from "../../model/job/saves-on-notice.ts";
 import type { AssignedEntry } from "../agent/ledger.ts";
-import { SHORT_QUIET_MS } from "./watching/quiet-times.ts";
+import { SHORT_QUIET_MS } from "../../transfer/quiet-times.ts";
 import { isAfterNotice, type LastWrites } from "./watching/save-on-notice.ts";
 
 /** A directory that has not changed for this long before SIGTERM, nor since, has no save in progress. */

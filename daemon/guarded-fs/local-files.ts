@@ -8,6 +8,8 @@ import { hasErrorCode } from "../../runtime/errors.ts";
 
 export interface FileFacts {
   readonly isFile: boolean;
+  /** Identifies the file on this machine: `DEVICE:INODE`. */
+  readonly inode: string;
   readonly uid: number;
   readonly size: number;
   /** The space that the file takes on the disk. */
@@ -98,9 +100,10 @@ export class LocalFiles {
 }
 
 function factsOf(stats: Stats): FileFacts {
-  const { uid, size, blocks, ctimeMs, mtimeMs } = stats;
+  const { dev, ino, uid, size, blocks, ctimeMs, mtimeMs } = stats;
   return {
     isFile: stats.isFile(),
+    inode: `${dev}:${ino}`,
     uid,
     size,
     storedBytes: blocks * 512,

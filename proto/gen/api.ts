@@ -20,6 +20,7 @@ import type { BusyGpus as _gpumesh_v1_BusyGpus, BusyGpus__Output as _gpumesh_v1_
 import type { CaRotation as _gpumesh_v1_CaRotation, CaRotation__Output as _gpumesh_v1_CaRotation__Output } from './gpumesh/v1/CaRotation.ts';
 import type { CancelJobReply as _gpumesh_v1_CancelJobReply, CancelJobReply__Output as _gpumesh_v1_CancelJobReply__Output } from './gpumesh/v1/CancelJobReply.ts';
 import type { CancelJobRequest as _gpumesh_v1_CancelJobRequest, CancelJobRequest__Output as _gpumesh_v1_CancelJobRequest__Output } from './gpumesh/v1/CancelJobRequest.ts';
+import type { CancelPlan as _gpumesh_v1_CancelPlan, CancelPlan__Output as _gpumesh_v1_CancelPlan__Output } from './gpumesh/v1/CancelPlan.ts';
 import type { CaptureDirectoryReply as _gpumesh_v1_CaptureDirectoryReply, CaptureDirectoryReply__Output as _gpumesh_v1_CaptureDirectoryReply__Output } from './gpumesh/v1/CaptureDirectoryReply.ts';
 import type { CaptureDirectoryRequest as _gpumesh_v1_CaptureDirectoryRequest, CaptureDirectoryRequest__Output as _gpumesh_v1_CaptureDirectoryRequest__Output } from './gpumesh/v1/CaptureDirectoryRequest.ts';
 import type { ChangeJobReply as _gpumesh_v1_ChangeJobReply, ChangeJobReply__Output as _gpumesh_v1_ChangeJobReply__Output } from './gpumesh/v1/ChangeJobReply.ts';
@@ -57,6 +58,10 @@ import type { DeletePoolReply as _gpumesh_v1_DeletePoolReply, DeletePoolReply__O
 import type { DeletePoolRequest as _gpumesh_v1_DeletePoolRequest, DeletePoolRequest__Output as _gpumesh_v1_DeletePoolRequest__Output } from './gpumesh/v1/DeletePoolRequest.ts';
 import type { DirectoryObservation as _gpumesh_v1_DirectoryObservation, DirectoryObservation__Output as _gpumesh_v1_DirectoryObservation__Output } from './gpumesh/v1/DirectoryObservation.ts';
 import type { DirectoryRequest as _gpumesh_v1_DirectoryRequest, DirectoryRequest__Output as _gpumesh_v1_DirectoryRequest__Output } from './gpumesh/v1/DirectoryRequest.ts';
+import type { DiskContents as _gpumesh_v1_DiskContents, DiskContents__Output as _gpumesh_v1_DiskContents__Output } from './gpumesh/v1/DiskContents.ts';
+import type { DiskItem as _gpumesh_v1_DiskItem, DiskItem__Output as _gpumesh_v1_DiskItem__Output } from './gpumesh/v1/DiskItem.ts';
+import type { DiskShare as _gpumesh_v1_DiskShare, DiskShare__Output as _gpumesh_v1_DiskShare__Output } from './gpumesh/v1/DiskShare.ts';
+import type { DiskUse as _gpumesh_v1_DiskUse, DiskUse__Output as _gpumesh_v1_DiskUse__Output } from './gpumesh/v1/DiskUse.ts';
 import type { Drain as _gpumesh_v1_Drain, Drain__Output as _gpumesh_v1_Drain__Output } from './gpumesh/v1/Drain.ts';
 import type { DrainNodesRequest as _gpumesh_v1_DrainNodesRequest, DrainNodesRequest__Output as _gpumesh_v1_DrainNodesRequest__Output } from './gpumesh/v1/DrainNodesRequest.ts';
 import type { DryRunRequest as _gpumesh_v1_DryRunRequest, DryRunRequest__Output as _gpumesh_v1_DryRunRequest__Output } from './gpumesh/v1/DryRunRequest.ts';
@@ -187,6 +192,7 @@ import type { LookForFolderRequest as _gpumesh_v1_LookForFolderRequest, LookForF
 import type { MachineCount as _gpumesh_v1_MachineCount, MachineCount__Output as _gpumesh_v1_MachineCount__Output } from './gpumesh/v1/MachineCount.ts';
 import type { MarkObservation as _gpumesh_v1_MarkObservation, MarkObservation__Output as _gpumesh_v1_MarkObservation__Output } from './gpumesh/v1/MarkObservation.ts';
 import type { MarkRequest as _gpumesh_v1_MarkRequest, MarkRequest__Output as _gpumesh_v1_MarkRequest__Output } from './gpumesh/v1/MarkRequest.ts';
+import type { MeasureDiskRequest as _gpumesh_v1_MeasureDiskRequest, MeasureDiskRequest__Output as _gpumesh_v1_MeasureDiskRequest__Output } from './gpumesh/v1/MeasureDiskRequest.ts';
 import type { Mesh as _gpumesh_v1_Mesh, Mesh__Output as _gpumesh_v1_Mesh__Output } from './gpumesh/v1/Mesh.ts';
 import type { MeshChanged as _gpumesh_v1_MeshChanged, MeshChanged__Output as _gpumesh_v1_MeshChanged__Output } from './gpumesh/v1/MeshChanged.ts';
 import type { MoveNodeRequest as _gpumesh_v1_MoveNodeRequest, MoveNodeRequest__Output as _gpumesh_v1_MoveNodeRequest__Output } from './gpumesh/v1/MoveNodeRequest.ts';
@@ -194,6 +200,7 @@ import type { NamedMarkCheck as _gpumesh_v1_NamedMarkCheck, NamedMarkCheck__Outp
 import type { NamedMarkObservation as _gpumesh_v1_NamedMarkObservation, NamedMarkObservation__Output as _gpumesh_v1_NamedMarkObservation__Output } from './gpumesh/v1/NamedMarkObservation.ts';
 import type { NetworkCut as _gpumesh_v1_NetworkCut, NetworkCut__Output as _gpumesh_v1_NetworkCut__Output } from './gpumesh/v1/NetworkCut.ts';
 import type { Node as _gpumesh_v1_Node, Node__Output as _gpumesh_v1_Node__Output } from './gpumesh/v1/Node.ts';
+import type { NodeDisk as _gpumesh_v1_NodeDisk, NodeDisk__Output as _gpumesh_v1_NodeDisk__Output } from './gpumesh/v1/NodeDisk.ts';
 import type { NodeLauncher as _gpumesh_v1_NodeLauncher, NodeLauncher__Output as _gpumesh_v1_NodeLauncher__Output } from './gpumesh/v1/NodeLauncher.ts';
 import type { NodeWait as _gpumesh_v1_NodeWait, NodeWait__Output as _gpumesh_v1_NodeWait__Output } from './gpumesh/v1/NodeWait.ts';
 import type { NoteCheckpointReply as _gpumesh_v1_NoteCheckpointReply, NoteCheckpointReply__Output as _gpumesh_v1_NoteCheckpointReply__Output } from './gpumesh/v1/NoteCheckpointReply.ts';
@@ -359,6 +366,7 @@ export interface ProtoGrpcType {
       CaRotation: MessageTypeDefinition<_gpumesh_v1_CaRotation, _gpumesh_v1_CaRotation__Output>
       CancelJobReply: MessageTypeDefinition<_gpumesh_v1_CancelJobReply, _gpumesh_v1_CancelJobReply__Output>
       CancelJobRequest: MessageTypeDefinition<_gpumesh_v1_CancelJobRequest, _gpumesh_v1_CancelJobRequest__Output>
+      CancelPlan: MessageTypeDefinition<_gpumesh_v1_CancelPlan, _gpumesh_v1_CancelPlan__Output>
       CaptureDirectoryReply: MessageTypeDefinition<_gpumesh_v1_CaptureDirectoryReply, _gpumesh_v1_CaptureDirectoryReply__Output>
       CaptureDirectoryRequest: MessageTypeDefinition<_gpumesh_v1_CaptureDirectoryRequest, _gpumesh_v1_CaptureDirectoryRequest__Output>
       ChangeJobReply: MessageTypeDefinition<_gpumesh_v1_ChangeJobReply, _gpumesh_v1_ChangeJobReply__Output>
@@ -396,6 +404,10 @@ export interface ProtoGrpcType {
       DeletePoolRequest: MessageTypeDefinition<_gpumesh_v1_DeletePoolRequest, _gpumesh_v1_DeletePoolRequest__Output>
       DirectoryObservation: MessageTypeDefinition<_gpumesh_v1_DirectoryObservation, _gpumesh_v1_DirectoryObservation__Output>
       DirectoryRequest: MessageTypeDefinition<_gpumesh_v1_DirectoryRequest, _gpumesh_v1_DirectoryRequest__Output>
+      DiskContents: MessageTypeDefinition<_gpumesh_v1_DiskContents, _gpumesh_v1_DiskContents__Output>
+      DiskItem: MessageTypeDefinition<_gpumesh_v1_DiskItem, _gpumesh_v1_DiskItem__Output>
+      DiskShare: MessageTypeDefinition<_gpumesh_v1_DiskShare, _gpumesh_v1_DiskShare__Output>
+      DiskUse: MessageTypeDefinition<_gpumesh_v1_DiskUse, _gpumesh_v1_DiskUse__Output>
       Drain: MessageTypeDefinition<_gpumesh_v1_Drain, _gpumesh_v1_Drain__Output>
       DrainNodesRequest: MessageTypeDefinition<_gpumesh_v1_DrainNodesRequest, _gpumesh_v1_DrainNodesRequest__Output>
       DryRunRequest: MessageTypeDefinition<_gpumesh_v1_DryRunRequest, _gpumesh_v1_DryRunRequest__Output>
@@ -527,6 +539,7 @@ export interface ProtoGrpcType {
       MachineCount: MessageTypeDefinition<_gpumesh_v1_MachineCount, _gpumesh_v1_MachineCount__Output>
       MarkObservation: MessageTypeDefinition<_gpumesh_v1_MarkObservation, _gpumesh_v1_MarkObservation__Output>
       MarkRequest: MessageTypeDefinition<_gpumesh_v1_MarkRequest, _gpumesh_v1_MarkRequest__Output>
+      MeasureDiskRequest: MessageTypeDefinition<_gpumesh_v1_MeasureDiskRequest, _gpumesh_v1_MeasureDiskRequest__Output>
       Mesh: MessageTypeDefinition<_gpumesh_v1_Mesh, _gpumesh_v1_Mesh__Output>
       MeshChanged: MessageTypeDefinition<_gpumesh_v1_MeshChanged, _gpumesh_v1_MeshChanged__Output>
       MoveNodeRequest: MessageTypeDefinition<_gpumesh_v1_MoveNodeRequest, _gpumesh_v1_MoveNodeRequest__Output>
@@ -534,6 +547,7 @@ export interface ProtoGrpcType {
       NamedMarkObservation: MessageTypeDefinition<_gpumesh_v1_NamedMarkObservation, _gpumesh_v1_NamedMarkObservation__Output>
       NetworkCut: MessageTypeDefinition<_gpumesh_v1_NetworkCut, _gpumesh_v1_NetworkCut__Output>
       Node: MessageTypeDefinition<_gpumesh_v1_Node, _gpumesh_v1_Node__Output>
+      NodeDisk: MessageTypeDefinition<_gpumesh_v1_NodeDisk, _gpumesh_v1_NodeDisk__Output>
       NodeLauncher: MessageTypeDefinition<_gpumesh_v1_NodeLauncher, _gpumesh_v1_NodeLauncher__Output>
       NodeWait: MessageTypeDefinition<_gpumesh_v1_NodeWait, _gpumesh_v1_NodeWait__Output>
       NoteCheckpointReply: MessageTypeDefinition<_gpumesh_v1_NoteCheckpointReply, _gpumesh_v1_NoteCheckpointReply__Output>

@@ -908,6 +908,10 @@ interface Job__Output {
    * Set if this is not a job of its own, but another component than the main one. Lists leave these out.
    */
   'component'?: (JobComponent__Output | null);
+  /**
+   * Set if a word tells users more than `state`: held or paused.
+   */
+  'displayState'?: (string);
   '_isolated'?: "isolated";
   '_lostFiles'?: "lostFiles";
   '_heldBy'?: "heldBy";
@@ -922,6 +926,7 @@ interface Job__Output {
   '_warning'?: "warning";
   '_server'?: "server";
   '_component'?: "component";
+  '_displayState'?: "displayState";
 }
 /**
  * The disk space that ended jobs take on a node.
@@ -1040,6 +1045,11 @@ interface ListVotersReply__Output {
    * The most daemons that vote.
    */
   'votersMax': (number);
+  /**
+   * How many of the voters that answer now may fail before the mesh loses its quorum.
+   */
+  'toleratedFailures'?: (number);
+  '_toleratedFailures'?: "toleratedFailures";
 }
 interface SweepMetric__Output {
   /**
@@ -1217,10 +1227,15 @@ interface JobSummary__Output {
    * The beginning of that in Job.
    */
   'warning'?: (string);
+  /**
+   * As in Job.
+   */
+  'displayState'?: (string);
   '_command'?: "command";
   '_gpus'?: "gpus";
   '_unsavedWork'?: "unsavedWork";
   '_warning'?: "warning";
+  '_displayState'?: "displayState";
 }
 interface SearchJobsReply__Output {
   /**
@@ -1237,6 +1252,11 @@ interface SearchJobsReply__Output {
   'jobsByState': ({
     [key: string]: number;
   });
+  /**
+   * How many further matches `with_failed_tasks` gives the state `failed`.
+   */
+  'partlyFailed'?: (number);
+  '_partlyFailed'?: "partlyFailed";
 }
 /**
  * A running job that has done nothing for long: no output, checkpoint or computation on any of its nodes.
@@ -1321,6 +1341,12 @@ interface Mesh__Output {
    * The caller's name.
    */
   'caller'?: (string);
+  /**
+   * As `nodes_by_state`, but by the `display_state` of the nodes that have one. Empty if the leader does not say.
+   */
+  'nodesByDisplayState': ({
+    [key: string]: number;
+  });
   '_exactSlotsUsed'?: "exactSlotsUsed";
   '_userIsolation'?: "userIsolation";
   '_confinedUsers'?: "confinedUsers";
@@ -1393,7 +1419,12 @@ interface Gpu__Output {
    * Absent for a MIG device, and if the node has sent none in the last 30 s.
    */
   'reading'?: (GpuReading__Output | null);
+  /**
+   * Its node sends no heartbeats, so `healthy` and `withheld` are only its last report.
+   */
+  'unknown'?: (boolean);
   '_reading'?: "reading";
+  '_unknown'?: "unknown";
 }
 interface Interface__Output {
   'name': (string);
@@ -1456,9 +1487,14 @@ interface HeldShare__Output {
    * Set for a component of a job, e.g. `12+gen`. `job_id` is then the `id` of that JobComponent.
    */
   'label'?: (string);
+  /**
+   * Set if a word tells users more than `state`: paused, or unknown if the job may still run on this lost node.
+   */
+  'displayState'?: (string);
   '_exactSlots'?: "exactSlots";
   '_user'?: "user";
   '_label'?: "label";
+  '_displayState'?: "displayState";
 }
 interface Reservation__Output {
   /**
@@ -1583,9 +1619,19 @@ interface Node__Output {
    * Its HTTPS port, such as https://10.0.0.4:7481. Absent if it has none, or if its daemon does not say.
    */
   'httpsUrl'?: (string);
+  /**
+   * Set if a word tells users more than `state`: drained (it is draining, and has no jobs) or reserved (it is idle).
+   */
+  'displayState'?: (string);
+  /**
+   * Set if there is more to say than `reason`: the deadline of its drain, or its reservation.
+   */
+  'displayReason'?: (string);
   '_exactSlotsUsed'?: "exactSlotsUsed";
   '_canMount'?: "canMount";
   '_httpsUrl'?: "httpsUrl";
+  '_displayState'?: "displayState";
+  '_displayReason'?: "displayReason";
 }
 interface Quota__Output {
   'workspace': (string);
@@ -2224,6 +2270,11 @@ interface GpuHistory__Output {
    * The 2000 that ended last, sorted by their beginning.
    */
   'allocations': (GpuAllocation__Output)[];
+  /**
+   * Jobs of workspaces that are hidden from the caller are left out.
+   */
+  'hasHiddenJobs'?: (boolean);
+  '_hasHiddenJobs'?: "hasHiddenJobs";
 }
 interface AuditEntry__Output {
   'atMs': (number);
@@ -2464,12 +2515,22 @@ interface Pool__Output {
    * Its jobs may have secrets with `expand`. False until a rolling upgrade has ended.
    */
   'expandsSecrets': (boolean);
+  /**
+   * The pool has a drain that ResumeNodes ends. The own drains of its nodes do not count.
+   */
+  'drained'?: (boolean);
+  /**
+   * Of its present machines, each at the price of its kind and choice. Absent if a price is not known.
+   */
+  'costPerHour'?: (number);
   '_gpusUsed'?: "gpusUsed";
   '_defaultsJson'?: "defaultsJson";
   '_limits'?: "limits";
   '_preemption'?: "preemption";
   '_minRunSeconds'?: "minRunSeconds";
   '_busyGpus'?: "busyGpus";
+  '_drained'?: "drained";
+  '_costPerHour'?: "costPerHour";
 }
 /**
  * See `gpumesh provider azure --help`. Empty fields have their defaults.
@@ -2640,14 +2701,19 @@ interface PlanPoolReply__Output {
    */
   'unserved': (number)[];
   /**
-   * Of one machine; absent if it is not known.
+   * Of one dedicated machine; absent if it is not known.
    */
   'pricePerHour'?: (number);
   /**
    * All faults of the job in the request. If there are any, the other fields are empty.
    */
   'faults': (Fault__Output)[];
+  /**
+   * As in Pool, for the machines that it would have.
+   */
+  'costPerHour'?: (number);
   '_pricePerHour'?: "pricePerHour";
+  '_costPerHour'?: "costPerHour";
 }
 interface MachineCount__Output {
   'atMs': (number);
@@ -2848,6 +2914,55 @@ interface CheckpointProblem__Output {
   'jobId': (number);
   'problem': (string);
 }
+interface DiskShare__Output {
+  'name': (string);
+  'bytes': (number);
+  /**
+   * Its bytes by kind.
+   */
+  'kinds': (DiskShare__Output)[];
+  /**
+   * Of a job.
+   */
+  'jobId'?: (number);
+  'user'?: (string);
+  '_jobId'?: "jobId";
+  '_user'?: "user";
+}
+interface NodeDisk__Output {
+  'name': (string);
+  'bytes': (number);
+  'kinds': (DiskShare__Output)[];
+  /**
+   * Absent if the node has not answered.
+   */
+  'freeBytes'?: (number);
+  /**
+   * Why the figures are old or incomplete; empty if they are not.
+   */
+  'note': (string);
+  '_freeBytes'?: "freeBytes";
+}
+/**
+ * The space that the mesh's files take on the nodes' disks. Each list begins with the largest.
+ */
+interface DiskUse__Output {
+  'kinds': (DiskShare__Output)[];
+  /**
+   * The name is empty for files of no user or workspace.
+   */
+  'users': (DiskShare__Output)[];
+  'workspaces': (DiskShare__Output)[];
+  /**
+   * The 20 largest.
+   */
+  'jobs': (DiskShare__Output)[];
+  'nodes': (NodeDisk__Output)[];
+  /**
+   * How many more nodes there are. At most 64 are asked, first those that store the most copies.
+   */
+  'nodesLeftOut': (number);
+}
 interface Storage__Output {
   /**
    * Each copy counts. Logs have no size here, and results that were never copied are left out.
@@ -2874,6 +2989,8 @@ interface Storage__Output {
    * By the user of the job or data set; the name is empty for the rest.
    */
   'users': (StorageUse__Output)[];
+  'diskUse'?: (DiskUse__Output | null);
+  '_diskUse'?: "diskUse";
 }
 interface CommandEnd__Output {
   /**
@@ -3051,8 +3168,15 @@ interface ContentCalls {
   putContent(open: () => AsyncIterable<Uint8Array>, onProgress?: (progress: PutProgress) => void): Promise<Content__Output>;
   /** The same as a tree, for `SubmitOptions.items`. */
   putItems(open: () => AsyncIterable<Uint8Array>, onProgress?: (progress: PutProgress) => void): Promise<UploadedTree>;
-  /** The space that artifacts take, and those that lack a copy. */
-  storage(): Promise<Storage__Output>;
+  /**
+   * The space that artifacts take, and those that lack a copy.
+   *
+   * @param options.measure also asks the nodes, or only `node`, what fills their disks
+   */
+  storage(options?: {
+    readonly measure?: boolean;
+    readonly node?: string;
+  }): Promise<Storage__Output>;
   /** Like `nodesWithout`, but lists the nodes that did not answer apart. */
   findFolder(folder: string, nodes: readonly string[], options?: {
     readonly runAs?: string;
@@ -3096,6 +3220,8 @@ interface JobFile {
   readonly mode?: number;
   /** Identifies the part of the checkpoint that has it, so that all files of a list are read from the same checkpoint. */
   readonly checkpoint?: string;
+  /** Only of a file that may still change. It is `saving` while a save of the file is not over. */
+  readonly version?: string;
 }
 interface JobFileList {
   /** The listed attempt. Give it to the calls that read the files, because the job may restart. Absent for a checkpoint. */
@@ -3117,7 +3243,7 @@ interface JobFileList {
     readonly id: number;
     readonly name: string;
   }[];
-  /** The working directory of a job that ran in place. Its files are not listed. */
+  /** The working directory of a job that ran in place. Only its checkpoint directory is listed. */
   readonly inPlace?: {
     readonly path: string;
     readonly nodes: readonly string[];
@@ -3143,13 +3269,24 @@ interface FileCalls {
     readonly attempt?: number;
     readonly checkpoint?: boolean;
     readonly checkpointName?: string;
+    /** First wait up to 20 s for the end of a save, so that the listed files belong to one. */
+    readonly awaitSave?: boolean;
   }): Promise<JobFileList>;
-  /** The content of one of these files, from `offset` to its present end, however often the connection breaks. */
+  /**
+   * One whole version of one of these files from `offset`, or a log as far as it is, however often the connection breaks.
+   * It waits for a save of the file to end, and fails with ABORTED if the job changes the file meanwhile.
+   */
   readJobFile(id: number, file: Pick<JobFile, "node" | "path" | "checkpoint">, options?: {
     readonly attempt?: number;
     readonly offset?: number;
-    /** Read a damaged file as it is, instead of failing with DATA_LOSS. */
+    /** Read a damaged or changing file as it is, instead of failing. */
     readonly unchecked?: boolean;
+    /** Take no other version than this listed one, so that several files belong to one save. */
+    readonly version?: string;
+    /** Read a changing file as far as it is. */
+    readonly tail?: boolean;
+    /** Gets the version that is read, before its first bytes. A node of release 0.8.0 names none. */
+    readonly onVersion?: (version: string) => void;
   }): AsyncIterable<Uint8Array>;
   /**
    * The job's uploaded code as a tar file, for its user and for operators. It has no bytes if the job has no code. With
@@ -3444,6 +3581,10 @@ interface PoolFileOptions {
   /** Hears which settings have changed. */
   readonly onChanges?: (changes: readonly SettingChange[]) => void;
 }
+interface OwnDrainListener {
+  /** Hears of each node that keeps its own drain. */
+  readonly onRemark?: (remark: string) => void;
+}
 interface PoolCalls {
   /** Replaces all settings of a pool. Returns all faults of the file. If there are any, nothing changes. */
   setPool(pool: string, poolFile: string, options?: PoolFileOptions): Promise<readonly Fault[]>;
@@ -3477,10 +3618,10 @@ interface PoolCalls {
     readonly secrets?: Readonly<Record<string, string>>;
   }): Promise<PlanPoolReply__Output>;
   /** Drains all nodes of the pool, and has the mesh make no machines for it. Returns its nodes. */
-  drainPool(pool: string, options?: DrainOptions): Promise<readonly Node__Output[]>;
+  drainPool(pool: string, options?: DrainOptions & OwnDrainListener): Promise<readonly Node__Output[]>;
   resumePool(pool: string, options?: {
     readonly requestId?: string;
-  }): Promise<readonly Node__Output[]>;
+  } & OwnDrainListener): Promise<readonly Node__Output[]>;
   /** Sets the programs that make machines; null removes them. */
   setProvider(name: string, provider: Omit<Provider, "name"> | null, options?: {
     readonly requestId?: string;
@@ -4032,6 +4173,7 @@ export interface Mesh extends BackupCalls, ChangeCalls, ResumeTestCalls, Content
   searchJobs(search: Pick<JobsOptions, "filter" | "limit"> & {
     readonly states?: string[];
     readonly arrayId?: number;
+    readonly withFailedTasks?: boolean;
   }): Promise<SearchJobsReply__Output>;
   status(): Promise<MeshStatus>;
   /** The members of raft, and the change to them that is under way. */

@@ -5,6 +5,7 @@ import type { AcquaintanceClient as _gpumesh_v1_AcquaintanceClient, Acquaintance
 import type { AppendLogsReply as _gpumesh_v1_AppendLogsReply, AppendLogsReply__Output as _gpumesh_v1_AppendLogsReply__Output } from './gpumesh/v1/AppendLogsReply.ts';
 import type { AppendLogsRequest as _gpumesh_v1_AppendLogsRequest, AppendLogsRequest__Output as _gpumesh_v1_AppendLogsRequest__Output } from './gpumesh/v1/AppendLogsRequest.ts';
 import type { ArrayMember as _gpumesh_v1_ArrayMember, ArrayMember__Output as _gpumesh_v1_ArrayMember__Output } from './gpumesh/v1/ArrayMember.ts';
+import type { ArtifactAtRisk as _gpumesh_v1_ArtifactAtRisk, ArtifactAtRisk__Output as _gpumesh_v1_ArtifactAtRisk__Output } from './gpumesh/v1/ArtifactAtRisk.ts';
 import type { Attempt as _gpumesh_v1_Attempt, Attempt__Output as _gpumesh_v1_Attempt__Output } from './gpumesh/v1/Attempt.ts';
 import type { AttemptNetwork as _gpumesh_v1_AttemptNetwork, AttemptNetwork__Output as _gpumesh_v1_AttemptNetwork__Output } from './gpumesh/v1/AttemptNetwork.ts';
 import type { AttemptPart as _gpumesh_v1_AttemptPart, AttemptPart__Output as _gpumesh_v1_AttemptPart__Output } from './gpumesh/v1/AttemptPart.ts';
@@ -15,6 +16,7 @@ import type { BucketReply as _gpumesh_v1_BucketReply, BucketReply__Output as _gp
 import type { BucketRequest as _gpumesh_v1_BucketRequest, BucketRequest__Output as _gpumesh_v1_BucketRequest__Output } from './gpumesh/v1/BucketRequest.ts';
 import type { CancelJobReply as _gpumesh_v1_CancelJobReply, CancelJobReply__Output as _gpumesh_v1_CancelJobReply__Output } from './gpumesh/v1/CancelJobReply.ts';
 import type { CancelJobRequest as _gpumesh_v1_CancelJobRequest, CancelJobRequest__Output as _gpumesh_v1_CancelJobRequest__Output } from './gpumesh/v1/CancelJobRequest.ts';
+import type { CancelPlan as _gpumesh_v1_CancelPlan, CancelPlan__Output as _gpumesh_v1_CancelPlan__Output } from './gpumesh/v1/CancelPlan.ts';
 import type { CaptureDirectoryReply as _gpumesh_v1_CaptureDirectoryReply, CaptureDirectoryReply__Output as _gpumesh_v1_CaptureDirectoryReply__Output } from './gpumesh/v1/CaptureDirectoryReply.ts';
 import type { CaptureDirectoryRequest as _gpumesh_v1_CaptureDirectoryRequest, CaptureDirectoryRequest__Output as _gpumesh_v1_CaptureDirectoryRequest__Output } from './gpumesh/v1/CaptureDirectoryRequest.ts';
 import type { CertificatesClient as _gpumesh_v1_CertificatesClient, CertificatesDefinition as _gpumesh_v1_CertificatesDefinition } from './gpumesh/v1/Certificates.ts';
@@ -23,6 +25,7 @@ import type { CertifyPortRequest as _gpumesh_v1_CertifyPortRequest, CertifyPortR
 import type { ChangeJobReply as _gpumesh_v1_ChangeJobReply, ChangeJobReply__Output as _gpumesh_v1_ChangeJobReply__Output } from './gpumesh/v1/ChangeJobReply.ts';
 import type { ChangeJobRequest as _gpumesh_v1_ChangeJobRequest, ChangeJobRequest__Output as _gpumesh_v1_ChangeJobRequest__Output } from './gpumesh/v1/ChangeJobRequest.ts';
 import type { ChangeSweepRequest as _gpumesh_v1_ChangeSweepRequest, ChangeSweepRequest__Output as _gpumesh_v1_ChangeSweepRequest__Output } from './gpumesh/v1/ChangeSweepRequest.ts';
+import type { CheckpointProblem as _gpumesh_v1_CheckpointProblem, CheckpointProblem__Output as _gpumesh_v1_CheckpointProblem__Output } from './gpumesh/v1/CheckpointProblem.ts';
 import type { CheckpointStatus as _gpumesh_v1_CheckpointStatus, CheckpointStatus__Output as _gpumesh_v1_CheckpointStatus__Output } from './gpumesh/v1/CheckpointStatus.ts';
 import type { ClearNodesRequest as _gpumesh_v1_ClearNodesRequest, ClearNodesRequest__Output as _gpumesh_v1_ClearNodesRequest__Output } from './gpumesh/v1/ClearNodesRequest.ts';
 import type { Clearing as _gpumesh_v1_Clearing, Clearing__Output as _gpumesh_v1_Clearing__Output } from './gpumesh/v1/Clearing.ts';
@@ -51,6 +54,10 @@ import type { Directory as _gpumesh_v1_Directory, Directory__Output as _gpumesh_
 import type { DirectoryEntry as _gpumesh_v1_DirectoryEntry, DirectoryEntry__Output as _gpumesh_v1_DirectoryEntry__Output } from './gpumesh/v1/DirectoryEntry.ts';
 import type { DirectoryObservation as _gpumesh_v1_DirectoryObservation, DirectoryObservation__Output as _gpumesh_v1_DirectoryObservation__Output } from './gpumesh/v1/DirectoryObservation.ts';
 import type { DirectoryRequest as _gpumesh_v1_DirectoryRequest, DirectoryRequest__Output as _gpumesh_v1_DirectoryRequest__Output } from './gpumesh/v1/DirectoryRequest.ts';
+import type { DiskContents as _gpumesh_v1_DiskContents, DiskContents__Output as _gpumesh_v1_DiskContents__Output } from './gpumesh/v1/DiskContents.ts';
+import type { DiskItem as _gpumesh_v1_DiskItem, DiskItem__Output as _gpumesh_v1_DiskItem__Output } from './gpumesh/v1/DiskItem.ts';
+import type { DiskShare as _gpumesh_v1_DiskShare, DiskShare__Output as _gpumesh_v1_DiskShare__Output } from './gpumesh/v1/DiskShare.ts';
+import type { DiskUse as _gpumesh_v1_DiskUse, DiskUse__Output as _gpumesh_v1_DiskUse__Output } from './gpumesh/v1/DiskUse.ts';
 import type { Drain as _gpumesh_v1_Drain, Drain__Output as _gpumesh_v1_Drain__Output } from './gpumesh/v1/Drain.ts';
 import type { DrainNodesRequest as _gpumesh_v1_DrainNodesRequest, DrainNodesRequest__Output as _gpumesh_v1_DrainNodesRequest__Output } from './gpumesh/v1/DrainNodesRequest.ts';
 import type { EarlyStopping as _gpumesh_v1_EarlyStopping, EarlyStopping__Output as _gpumesh_v1_EarlyStopping__Output } from './gpumesh/v1/EarlyStopping.ts';
@@ -76,6 +83,7 @@ import type { GetJobRequest as _gpumesh_v1_GetJobRequest, GetJobRequest__Output 
 import type { GetJobSchemaRequest as _gpumesh_v1_GetJobSchemaRequest, GetJobSchemaRequest__Output as _gpumesh_v1_GetJobSchemaRequest__Output } from './gpumesh/v1/GetJobSchemaRequest.ts';
 import type { GetMaskedValuesReply as _gpumesh_v1_GetMaskedValuesReply, GetMaskedValuesReply__Output as _gpumesh_v1_GetMaskedValuesReply__Output } from './gpumesh/v1/GetMaskedValuesReply.ts';
 import type { GetMaskedValuesRequest as _gpumesh_v1_GetMaskedValuesRequest, GetMaskedValuesRequest__Output as _gpumesh_v1_GetMaskedValuesRequest__Output } from './gpumesh/v1/GetMaskedValuesRequest.ts';
+import type { GetStorageRequest as _gpumesh_v1_GetStorageRequest, GetStorageRequest__Output as _gpumesh_v1_GetStorageRequest__Output } from './gpumesh/v1/GetStorageRequest.ts';
 import type { GetSweepRequest as _gpumesh_v1_GetSweepRequest, GetSweepRequest__Output as _gpumesh_v1_GetSweepRequest__Output } from './gpumesh/v1/GetSweepRequest.ts';
 import type { GitCommit as _gpumesh_v1_GitCommit, GitCommit__Output as _gpumesh_v1_GitCommit__Output } from './gpumesh/v1/GitCommit.ts';
 import type { Goodput as _gpumesh_v1_Goodput, Goodput__Output as _gpumesh_v1_Goodput__Output } from './gpumesh/v1/Goodput.ts';
@@ -160,6 +168,7 @@ import type { LookForFolderReply as _gpumesh_v1_LookForFolderReply, LookForFolde
 import type { LookForFolderRequest as _gpumesh_v1_LookForFolderRequest, LookForFolderRequest__Output as _gpumesh_v1_LookForFolderRequest__Output } from './gpumesh/v1/LookForFolderRequest.ts';
 import type { MarkObservation as _gpumesh_v1_MarkObservation, MarkObservation__Output as _gpumesh_v1_MarkObservation__Output } from './gpumesh/v1/MarkObservation.ts';
 import type { MarkRequest as _gpumesh_v1_MarkRequest, MarkRequest__Output as _gpumesh_v1_MarkRequest__Output } from './gpumesh/v1/MarkRequest.ts';
+import type { MeasureDiskRequest as _gpumesh_v1_MeasureDiskRequest, MeasureDiskRequest__Output as _gpumesh_v1_MeasureDiskRequest__Output } from './gpumesh/v1/MeasureDiskRequest.ts';
 import type { MemberChanges as _gpumesh_v1_MemberChanges, MemberChanges__Output as _gpumesh_v1_MemberChanges__Output } from './gpumesh/v1/MemberChanges.ts';
 import type { MoveNodeRequest as _gpumesh_v1_MoveNodeRequest, MoveNodeRequest__Output as _gpumesh_v1_MoveNodeRequest__Output } from './gpumesh/v1/MoveNodeRequest.ts';
 import type { NamedMarkCheck as _gpumesh_v1_NamedMarkCheck, NamedMarkCheck__Output as _gpumesh_v1_NamedMarkCheck__Output } from './gpumesh/v1/NamedMarkCheck.ts';
@@ -167,6 +176,7 @@ import type { NamedMarkObservation as _gpumesh_v1_NamedMarkObservation, NamedMar
 import type { NetworkCut as _gpumesh_v1_NetworkCut, NetworkCut__Output as _gpumesh_v1_NetworkCut__Output } from './gpumesh/v1/NetworkCut.ts';
 import type { Node as _gpumesh_v1_Node, Node__Output as _gpumesh_v1_Node__Output } from './gpumesh/v1/Node.ts';
 import type { NodeCertificateClient as _gpumesh_v1_NodeCertificateClient, NodeCertificateDefinition as _gpumesh_v1_NodeCertificateDefinition } from './gpumesh/v1/NodeCertificate.ts';
+import type { NodeDisk as _gpumesh_v1_NodeDisk, NodeDisk__Output as _gpumesh_v1_NodeDisk__Output } from './gpumesh/v1/NodeDisk.ts';
 import type { NodeLauncher as _gpumesh_v1_NodeLauncher, NodeLauncher__Output as _gpumesh_v1_NodeLauncher__Output } from './gpumesh/v1/NodeLauncher.ts';
 import type { NodeWait as _gpumesh_v1_NodeWait, NodeWait__Output as _gpumesh_v1_NodeWait__Output } from './gpumesh/v1/NodeWait.ts';
 import type { NotLeader as _gpumesh_v1_NotLeader, NotLeader__Output as _gpumesh_v1_NotLeader__Output } from './gpumesh/v1/NotLeader.ts';
@@ -261,7 +271,9 @@ import type { StartOrder as _gpumesh_v1_StartOrder, StartOrder__Output as _gpume
 import type { StartTimes as _gpumesh_v1_StartTimes, StartTimes__Output as _gpumesh_v1_StartTimes__Output } from './gpumesh/v1/StartTimes.ts';
 import type { StateRecord as _gpumesh_v1_StateRecord, StateRecord__Output as _gpumesh_v1_StateRecord__Output } from './gpumesh/v1/StateRecord.ts';
 import type { StopOrder as _gpumesh_v1_StopOrder, StopOrder__Output as _gpumesh_v1_StopOrder__Output } from './gpumesh/v1/StopOrder.ts';
+import type { Storage as _gpumesh_v1_Storage, Storage__Output as _gpumesh_v1_Storage__Output } from './gpumesh/v1/Storage.ts';
 import type { StorageClock as _gpumesh_v1_StorageClock, StorageClock__Output as _gpumesh_v1_StorageClock__Output } from './gpumesh/v1/StorageClock.ts';
+import type { StorageUse as _gpumesh_v1_StorageUse, StorageUse__Output as _gpumesh_v1_StorageUse__Output } from './gpumesh/v1/StorageUse.ts';
 import type { SubmitJobReply as _gpumesh_v1_SubmitJobReply, SubmitJobReply__Output as _gpumesh_v1_SubmitJobReply__Output } from './gpumesh/v1/SubmitJobReply.ts';
 import type { SubmitJobRequest as _gpumesh_v1_SubmitJobRequest, SubmitJobRequest__Output as _gpumesh_v1_SubmitJobRequest__Output } from './gpumesh/v1/SubmitJobRequest.ts';
 import type { SubmitJobsReply as _gpumesh_v1_SubmitJobsReply, SubmitJobsReply__Output as _gpumesh_v1_SubmitJobsReply__Output } from './gpumesh/v1/SubmitJobsReply.ts';
@@ -306,6 +318,7 @@ export interface ProtoGrpcType {
       AppendLogsReply: MessageTypeDefinition<_gpumesh_v1_AppendLogsReply, _gpumesh_v1_AppendLogsReply__Output>
       AppendLogsRequest: MessageTypeDefinition<_gpumesh_v1_AppendLogsRequest, _gpumesh_v1_AppendLogsRequest__Output>
       ArrayMember: MessageTypeDefinition<_gpumesh_v1_ArrayMember, _gpumesh_v1_ArrayMember__Output>
+      ArtifactAtRisk: MessageTypeDefinition<_gpumesh_v1_ArtifactAtRisk, _gpumesh_v1_ArtifactAtRisk__Output>
       Attempt: MessageTypeDefinition<_gpumesh_v1_Attempt, _gpumesh_v1_Attempt__Output>
       AttemptNetwork: MessageTypeDefinition<_gpumesh_v1_AttemptNetwork, _gpumesh_v1_AttemptNetwork__Output>
       AttemptPart: MessageTypeDefinition<_gpumesh_v1_AttemptPart, _gpumesh_v1_AttemptPart__Output>
@@ -316,6 +329,7 @@ export interface ProtoGrpcType {
       BucketRequest: MessageTypeDefinition<_gpumesh_v1_BucketRequest, _gpumesh_v1_BucketRequest__Output>
       CancelJobReply: MessageTypeDefinition<_gpumesh_v1_CancelJobReply, _gpumesh_v1_CancelJobReply__Output>
       CancelJobRequest: MessageTypeDefinition<_gpumesh_v1_CancelJobRequest, _gpumesh_v1_CancelJobRequest__Output>
+      CancelPlan: MessageTypeDefinition<_gpumesh_v1_CancelPlan, _gpumesh_v1_CancelPlan__Output>
       CaptureDirectoryReply: MessageTypeDefinition<_gpumesh_v1_CaptureDirectoryReply, _gpumesh_v1_CaptureDirectoryReply__Output>
       CaptureDirectoryRequest: MessageTypeDefinition<_gpumesh_v1_CaptureDirectoryRequest, _gpumesh_v1_CaptureDirectoryRequest__Output>
       /**
@@ -327,6 +341,7 @@ export interface ProtoGrpcType {
       ChangeJobReply: MessageTypeDefinition<_gpumesh_v1_ChangeJobReply, _gpumesh_v1_ChangeJobReply__Output>
       ChangeJobRequest: MessageTypeDefinition<_gpumesh_v1_ChangeJobRequest, _gpumesh_v1_ChangeJobRequest__Output>
       ChangeSweepRequest: MessageTypeDefinition<_gpumesh_v1_ChangeSweepRequest, _gpumesh_v1_ChangeSweepRequest__Output>
+      CheckpointProblem: MessageTypeDefinition<_gpumesh_v1_CheckpointProblem, _gpumesh_v1_CheckpointProblem__Output>
       CheckpointStatus: MessageTypeDefinition<_gpumesh_v1_CheckpointStatus, _gpumesh_v1_CheckpointStatus__Output>
       ClearNodesRequest: MessageTypeDefinition<_gpumesh_v1_ClearNodesRequest, _gpumesh_v1_ClearNodesRequest__Output>
       Clearing: MessageTypeDefinition<_gpumesh_v1_Clearing, _gpumesh_v1_Clearing__Output>
@@ -355,6 +370,10 @@ export interface ProtoGrpcType {
       DirectoryEntry: MessageTypeDefinition<_gpumesh_v1_DirectoryEntry, _gpumesh_v1_DirectoryEntry__Output>
       DirectoryObservation: MessageTypeDefinition<_gpumesh_v1_DirectoryObservation, _gpumesh_v1_DirectoryObservation__Output>
       DirectoryRequest: MessageTypeDefinition<_gpumesh_v1_DirectoryRequest, _gpumesh_v1_DirectoryRequest__Output>
+      DiskContents: MessageTypeDefinition<_gpumesh_v1_DiskContents, _gpumesh_v1_DiskContents__Output>
+      DiskItem: MessageTypeDefinition<_gpumesh_v1_DiskItem, _gpumesh_v1_DiskItem__Output>
+      DiskShare: MessageTypeDefinition<_gpumesh_v1_DiskShare, _gpumesh_v1_DiskShare__Output>
+      DiskUse: MessageTypeDefinition<_gpumesh_v1_DiskUse, _gpumesh_v1_DiskUse__Output>
       Drain: MessageTypeDefinition<_gpumesh_v1_Drain, _gpumesh_v1_Drain__Output>
       DrainNodesRequest: MessageTypeDefinition<_gpumesh_v1_DrainNodesRequest, _gpumesh_v1_DrainNodesRequest__Output>
       EarlyStopping: MessageTypeDefinition<_gpumesh_v1_EarlyStopping, _gpumesh_v1_EarlyStopping__Output>
@@ -380,6 +399,7 @@ export interface ProtoGrpcType {
       GetJobSchemaRequest: MessageTypeDefinition<_gpumesh_v1_GetJobSchemaRequest, _gpumesh_v1_GetJobSchemaRequest__Output>
       GetMaskedValuesReply: MessageTypeDefinition<_gpumesh_v1_GetMaskedValuesReply, _gpumesh_v1_GetMaskedValuesReply__Output>
       GetMaskedValuesRequest: MessageTypeDefinition<_gpumesh_v1_GetMaskedValuesRequest, _gpumesh_v1_GetMaskedValuesRequest__Output>
+      GetStorageRequest: MessageTypeDefinition<_gpumesh_v1_GetStorageRequest, _gpumesh_v1_GetStorageRequest__Output>
       GetSweepRequest: MessageTypeDefinition<_gpumesh_v1_GetSweepRequest, _gpumesh_v1_GetSweepRequest__Output>
       GitCommit: MessageTypeDefinition<_gpumesh_v1_GitCommit, _gpumesh_v1_GitCommit__Output>
       Goodput: MessageTypeDefinition<_gpumesh_v1_Goodput, _gpumesh_v1_Goodput__Output>
@@ -465,6 +485,7 @@ export interface ProtoGrpcType {
       LookForFolderRequest: MessageTypeDefinition<_gpumesh_v1_LookForFolderRequest, _gpumesh_v1_LookForFolderRequest__Output>
       MarkObservation: MessageTypeDefinition<_gpumesh_v1_MarkObservation, _gpumesh_v1_MarkObservation__Output>
       MarkRequest: MessageTypeDefinition<_gpumesh_v1_MarkRequest, _gpumesh_v1_MarkRequest__Output>
+      MeasureDiskRequest: MessageTypeDefinition<_gpumesh_v1_MeasureDiskRequest, _gpumesh_v1_MeasureDiskRequest__Output>
       MemberChanges: MessageTypeDefinition<_gpumesh_v1_MemberChanges, _gpumesh_v1_MemberChanges__Output>
       MoveNodeRequest: MessageTypeDefinition<_gpumesh_v1_MoveNodeRequest, _gpumesh_v1_MoveNodeRequest__Output>
       NamedMarkCheck: MessageTypeDefinition<_gpumesh_v1_NamedMarkCheck, _gpumesh_v1_NamedMarkCheck__Output>
@@ -475,6 +496,7 @@ export interface ProtoGrpcType {
        * The leader calls this on each node during a rotation of the CA key. Only daemons may call it.
        */
       NodeCertificate: SubtypeConstructor<typeof grpc.Client, _gpumesh_v1_NodeCertificateClient> & { service: _gpumesh_v1_NodeCertificateDefinition }
+      NodeDisk: MessageTypeDefinition<_gpumesh_v1_NodeDisk, _gpumesh_v1_NodeDisk__Output>
       NodeLauncher: MessageTypeDefinition<_gpumesh_v1_NodeLauncher, _gpumesh_v1_NodeLauncher__Output>
       NodeWait: MessageTypeDefinition<_gpumesh_v1_NodeWait, _gpumesh_v1_NodeWait__Output>
       NotLeader: MessageTypeDefinition<_gpumesh_v1_NotLeader, _gpumesh_v1_NotLeader__Output>
@@ -576,7 +598,9 @@ export interface ProtoGrpcType {
       StartTimes: MessageTypeDefinition<_gpumesh_v1_StartTimes, _gpumesh_v1_StartTimes__Output>
       StateRecord: MessageTypeDefinition<_gpumesh_v1_StateRecord, _gpumesh_v1_StateRecord__Output>
       StopOrder: MessageTypeDefinition<_gpumesh_v1_StopOrder, _gpumesh_v1_StopOrder__Output>
+      Storage: MessageTypeDefinition<_gpumesh_v1_Storage, _gpumesh_v1_Storage__Output>
       StorageClock: MessageTypeDefinition<_gpumesh_v1_StorageClock, _gpumesh_v1_StorageClock__Output>
+      StorageUse: MessageTypeDefinition<_gpumesh_v1_StorageUse, _gpumesh_v1_StorageUse__Output>
       SubmitJobReply: MessageTypeDefinition<_gpumesh_v1_SubmitJobReply, _gpumesh_v1_SubmitJobReply__Output>
       SubmitJobRequest: MessageTypeDefinition<_gpumesh_v1_SubmitJobRequest, _gpumesh_v1_SubmitJobRequest__Output>
       SubmitJobsReply: MessageTypeDefinition<_gpumesh_v1_SubmitJobsReply, _gpumesh_v1_SubmitJobsReply__Output>

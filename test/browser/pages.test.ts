@@ -1,7 +1,8 @@
-// Needs: chromium
+// Needs: chromium, python
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import { chartCases } from "./cases/charts.ts";
+import { downloadCases } from "./cases/downloads.ts";
 import { fleetCases } from "./cases/fleet.ts";
 import { jobCases } from "./cases/job.ts";
 import { listCases } from "./cases/lists.ts";
@@ -54,6 +55,7 @@ describe.each(["light", "dark"] as const)("in %s colours", (colorScheme) => {
 describe("navigation", navigationCases);
 describe("fleet", fleetCases);
 describe("job", jobCases);
+describe("downloads", () => downloadCases(1));
 describe("lists", listCases);
 describe("numbers", numberCases);
 describe("charts", chartCases);

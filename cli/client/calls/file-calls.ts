@@ -19,6 +19,8 @@ export interface JobFile {
   readonly mode?: number;
   /** Identifies the part of the checkpoint that has it, so that all files of a list are read from the same checkpoint. */
   readonly checkpoint?: string;
+  /** Only of a file that may still change. It is `saving` while a save of the file is not over. */
+  readonly version?: string;
 }
 
 export interface JobFileList {
@@ -35,7 +37,7 @@ export interface JobFileList {
   readonly startedEmpty?: true;
   /** Only of a main component: the job's other components, whose files are listed and read by their own numbers. */
   readonly sidecars?: readonly { readonly id: number; readonly name: string }[];
-  /** The working directory of a job that ran in place. Its files are not listed. */
+  /** The working directory of a job that ran in place. Only its checkpoint directory is listed. */
   readonly inPlace?: { readonly path: string; readonly nodes: readonly string[] };
 }
 
@@ -59,17 +61,32 @@ export interface FileCalls {
    */
   jobFiles(
     id: number,
-    options?: { readonly attempt?: number; readonly checkpoint?: boolean; readonly checkpointName?: string },
+    options?: {
+      readonly attempt?: number;
+      readonly checkpoint?: boolean;
+      readonly checkpointName?: string;
+      /** First wait up to 20 s for the end of a save, so that the listed files belong to one. */
+      readonly awaitSave?: boolean;
+    },
   ): Promise<JobFileList>;
-  /** The content of one of these files, from `offset` to its present end, however often the connection breaks. */
+  /**
+   * One whole version of one of these files from `offset`, or a log as far as it is, however often the connection breaks.
+   * It waits for a save of the file to end, and fails with ABORTED if the job changes the file meanwhile.
+   */
   readJobFile(
     id: number,
     file: Pick<JobFile, "node" | "path" | "checkpoint">,
     options?: {
       readonly attempt?: number;
       readonly offset?: number;
-      /** Read a damaged file as it is, instead of failing with DATA_LOSS. */
+      /** Read a damaged or changing file as it is, instead of failing. */
       readonly unchecked?: boolean;
+      /** Take no other version than this listed one, so that several files belong to one save. */
+      readonly version?: string;
+      /** Read a changing file as far as it is. */
+      readonly tail?: boolean;
+      /** Gets the version that is read, before its first bytes. A node of release 0.8.0 names none. */
+      readonly onVersion?: (version: string) => void;
     },
   ): AsyncIterable<Uint8Array>;
   /**
@@ -123,7 +140,7 @@ export function fileCalls(connection: Connection): FileCalls {
       const begun = steadily(() => {
         messages = [];
         return connection.stream<JobFiles__Output>(
-          (api) => api.listJobFiles({ jobId, attempt, checkpoint, ...named }),
+          (api) => api.listJobFiles({ jobId, attempt, checkpoint, withInPlace: true, ...named }),
           signal,
         );
       });
@@ -136,7 +153,7 @@ export function fileCalls(connection: Connection): FileCalls {
     },
     async jobFileDigests(jobId, { node, path, size, checkpoint }, { attempt = 0 } = {}) {
       if (checkpoint !== undefined) return [];
-      const request = { jobId, attempt, node, path, offset: size, withDigests: true };
+      const request = { jobId, attempt, node, path, offset: size, withDigests: true, tail: true };
       let all: string[] = [];
       const pieces = steadily(() => {
         all = [];
@@ -161,14 +178,18 @@ export function fileCalls(connection: Connection): FileCalls {
     async *readJobFile(
       jobId,
       { node, path, checkpoint = "" },
-      { attempt = 0, offset = 0, unchecked = false } = {},
+      { attempt = 0, offset = 0, unchecked = false, version: listed = "", tail = false, onVersion } = {},
     ) {
-      let at = offset;
+      let [at, version] = [offset, listed];
       const pieces = steadily(() => {
-        const request = { jobId, attempt, node, path, checkpoint, offset: at, unchecked };
+        const request = { jobId, attempt, node, path, checkpoint, offset: at, unchecked, version, tail };
         return connection.stream<FilePiece__Output>((api) => api.readJobFile(request), signal);
       });
-      for await (const { data } of pieces) {
+      for await (const { data, version: read } of pieces) {
+        if (read !== undefined && at === offset) {
+          version = read;
+          onVersion?.(read);
+        }
         at += data.length;
         yield data;
       }

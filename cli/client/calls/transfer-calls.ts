@@ -1,6 +1,7 @@
 import type { PutTreeOutput__Output } from "../../../proto/gen/gpumesh/v1/PutTreeOutput.ts";
 import { downloadFiles } from "../../../transfer/download-files.ts";
 import { Interrupted, resuming, toFault } from "../../../transfer/faults.ts";
+import { SAVING } from "../../../transfer/file-version.ts";
 import type { TreeFile } from "../../../transfer/listed-file.ts";
 import { describeTooMany, storedPath, TREE_FILES_MAX } from "../../../transfer/manifest.ts";
 import { TransferStream, type Grant } from "../../../transfer/stream.ts";
@@ -102,11 +103,18 @@ export async function downloadJobFiles<D extends JobDownload>(
   // A transfer would give the gap of a log as zeros.
   const mayHaveGap = ({ file }: D): boolean =>
     checkpoint === "" && isLogFile(file.path) && file.size > WHOLE_LOG_BYTES_MAX;
-  if (downloads.every(mayHaveGap)) return downloads;
+  const isRelayed = (one: D): boolean => mayHaveGap(one) || one.file.version === SAVING;
+  if (downloads.every(isRelayed)) return downloads;
   const left = new Set(
     downloads
-      .filter((one) => !mayHaveGap(one))
-      .map((one) => ({ one, path: storedPath(one.file.path), size: one.file.size, to: one.to })),
+      .filter((one) => !isRelayed(one))
+      .map((one) => ({
+        one,
+        path: storedPath(one.file.path),
+        size: one.file.size,
+        version: one.file.version,
+        to: one.to,
+      })),
   );
   try {
     await resuming(async (moved) => {
@@ -125,5 +133,5 @@ export async function downloadJobFiles<D extends JobDownload>(
     if (!(error instanceof Interrupted || error instanceof BrokenCall || error instanceof ApiError))
       throw error;
   }
-  return [...Array.from(left, ({ one }) => one), ...downloads.filter(mayHaveGap)];
+  return [...Array.from(left, ({ one }) => one), ...downloads.filter(isRelayed)];
 }

@@ -13,10 +13,11 @@ export interface ComponentFile extends JobFile {
 export async function withSidecars(
   mesh: Mesh,
   main: Listing,
+  awaitSave = false,
 ): Promise<Omit<Listing, "files"> & { readonly files: readonly ComponentFile[] }> {
   const { sidecars = [], attempt = 0 } = main;
   const others = sidecars.map(async ({ id, name }) => {
-    const listing = await mesh.jobFiles(id, { attempt });
+    const listing = await mesh.jobFiles(id, { attempt, awaitSave });
     return {
       ...listing,
       files: listing.files.map((file) => ({ ...file, sidecar: name, jobId: id })),

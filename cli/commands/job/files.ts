@@ -1,8 +1,9 @@
 import { writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import type { Command } from "commander";
 import { defined } from "../../../model/defined.ts";
 import { shellWord } from "../../../model/text/shell-word.ts";
+import { SAVING } from "../../../transfer/file-version.ts";
 import type { JobFile, Mesh } from "../../client/client.ts";
 import { note, present, print, withMesh, type Bind, type Cli } from "../../cli.ts";
 import { FETCHED_MARK } from "../submit/code/file-names.ts";
@@ -109,7 +110,7 @@ export function addFilesCommand(group: Command, bind: Bind): void {
           `--to takes a folder; to print a file: gpumesh job files cat ${word} PATH`,
           EXIT.usage,
         );
-      const listing = await listed(cli, mesh, word, options, paths);
+      const listing = await listed(cli, mesh, word, options, paths, true);
       const saved = await getFiles(
         cli,
         mesh,
@@ -128,7 +129,7 @@ export function addFilesCommand(group: Command, bind: Bind): void {
     .description("print a file")
     .argument("<id>", "the job's number or name; 12+gen for a component")
     .argument("<path>", "the file, such as model.json")
-    .option("--unchecked", "print it even if it is damaged");
+    .option("--unchecked", "print it even if it is damaged, or the job is writing it");
   bind<FilesFlags & { readonly unchecked?: true }>(withChoice(cat), async (cli, options, [word, path = ""]) =>
     withMesh(cli, options, async (mesh) => {
       const listing = await listed(cli, mesh, word, options, [path]);
@@ -167,7 +168,7 @@ export function addFilesCommand(group: Command, bind: Bind): void {
 
 /** The files of a job that has ended, for `--download`. Its paths are as `job files` lists them, and may hold `*` and `?`. */
 export async function openResults(cli: Cli, mesh: Mesh, id: number) {
-  const listing = await listed(cli, mesh, `${id}`, {}, []);
+  const listing = await listed(cli, mesh, `${id}`, {}, [], true);
   const below =
     (path: string): Choose =>
     (files) =>
@@ -283,6 +284,7 @@ async function listed(
   word: string | undefined,
   options: FilesFlags,
   paths: readonly string[],
+  isForDownload = false,
 ): Promise<Listing> {
   const { node, checkpoint = false } = options;
   if (checkpoint && (node ?? options.attempt) !== undefined)
@@ -291,9 +293,21 @@ async function listed(
       EXIT.usage,
     );
   const id = await jobOrComponentNamed(mesh, word);
-  const found = await mesh
-    .jobFiles(id, { attempt: attemptOf(options), checkpoint })
-    .then((main) => (word?.includes("+") ? main : withSidecars(mesh, main)))
+  const listJob = async (awaitSave: boolean) => {
+    const main = await mesh.jobFiles(id, { attempt: attemptOf(options), checkpoint, awaitSave });
+    return word?.includes("+") ? main : withSidecars(mesh, main, awaitSave);
+  };
+  const found = await listJob(false)
+    .then((first) => {
+      if (!isForDownload) return first;
+      const wanted =
+        paths.length === 0 ? first.files : paths.flatMap((path) => selectFiles(first.files, path));
+      const saving = wanted.find(({ version }) => version === SAVING);
+      if (saving === undefined) return first;
+      note(cli, `job ${word} is saving ${saving.path}; waiting for the end of the save`);
+      // The download of a single file waits by itself, and a folder may get more files.
+      return paths.length === 1 && isNamed(saving, paths[0]) && wanted.length === 1 ? first : listJob(true);
+    })
     .catch(async (error: unknown) => {
       // The mesh refuses to list an array or a sweep, so other jobs need no further call.
       const isPlain = (node ?? options.attempt) === undefined;
@@ -303,7 +317,7 @@ async function listed(
       const mayBeMap = !checkpoint && hasErrorCode(error, "FAILED_PRECONDITION");
       const whole =
         (mayBeMap ? await listMapFiles(cli, mesh, id) : null) ??
-        (await listTaskFiles(cli, mesh, id, checkpoint));
+        (await listTaskFiles(cli, mesh, id, { checkpoint, awaitSave: isForDownload }));
       if (whole === null) throw error;
       return whole;
     });
@@ -351,6 +365,11 @@ async function listed(
     list,
     isWhole: !faults.some(isOnNode),
   };
+}
+
+/** Whether the word names the file itself, not its folder or a pattern. */
+function isNamed({ path }: JobFile, word = ""): boolean {
+  return basename(path) === basename(word);
 }
 
 /** Whether one of these is no link. */

@@ -9,6 +9,7 @@ import { errorMessage, hasErrorCode } from "../../../runtime/errors.ts";
 import { resolveConflicts } from "../../../transfer/arrange-results.ts";
 import { loadBlake3 } from "../../../transfer/digest.ts";
 import { keepIntactStart, stampFile } from "../../../transfer/download-files.ts";
+import { parseVersion, SAVING } from "../../../transfer/file-version.ts";
 import { ApiError } from "../../client/api-error.ts";
 import type { JobFile, Mesh } from "../../client/client.ts";
 import { note, type Cli } from "../../cli.ts";
@@ -87,7 +88,17 @@ export async function saveFiles(
     );
   const wanted = placed.filter((_, nth) => states[nth] !== "same");
   const progress = new Progress(cli, `fetching job ${id}`, sumBytes(wanted));
-  const fetching = { mesh, id, attempt, progress, faults, ending: new AbortController() };
+  const isSingle = files.filter(({ file }) => file.link === "").length === 1;
+  const fetching = {
+    mesh,
+    id,
+    attempt,
+    progress,
+    faults,
+    isSingle,
+    sizes: new Map<JobFile, number>(),
+    ending: new AbortController(),
+  };
   try {
     await fetchAll(fetching, wanted, to);
   } catch (error) {
@@ -104,7 +115,7 @@ export async function saveFiles(
   const [noun, verb] = fetched.length === 1 ? ["file", "is"] : ["files", "are"];
   note(
     cli,
-    `${label}${fetched.length} ${noun} (${formatBytes(sumBytes(fetched))}) ${verb} now in ${to}${rest}`,
+    `${label}${fetched.length} ${noun} (${formatBytes(sumBytes(fetched, fetching.sizes))}) ${verb} now in ${to}${rest}`,
   );
   const dangling = placed.filter((one) => one.file.link !== "" && isSound(one) && !existsSync(one.path));
   if (dangling.length > 0)
@@ -180,8 +191,8 @@ async function makeFolder(folder: string): Promise<void> {
   await access(folder, constants.W_OK | constants.X_OK);
 }
 
-function sumBytes(files: readonly PlacedFile[]): number {
-  return files.reduce((sum, { file }) => sum + file.size, 0);
+function sumBytes(files: readonly PlacedFile[], sizes?: ReadonlyMap<JobFile, number>): number {
+  return files.reduce((sum, { file }) => sum + (sizes?.get(file) ?? file.size), 0);
 }
 
 function listed(title: string, lines: readonly string[]): string {
@@ -225,8 +236,12 @@ interface Fetching {
   readonly id: number;
   readonly attempt: number;
   readonly progress: Progress;
+  /** A single file may come in a newer version than the listed one. Several must belong to one save. */
+  readonly isSingle: boolean;
   /** The files that are given up, each with the reason. */
   readonly faults: Map<JobFile, string>;
+  /** The sizes of the relayed files as they have arrived. */
+  readonly sizes: Map<JobFile, number>;
   readonly ending: AbortController;
 }
 
@@ -270,44 +285,49 @@ async function fetchDirectly(
 }
 
 /** Fetches a file through any daemon. Returns why it cannot be had, or null. Throws if this machine cannot take it. */
-async function fetchRelayed(
-  { mesh, id, attempt, progress, ending: { signal } }: Fetching,
-  { file, jobId = id, path, to: draft }: Draft,
-): Promise<string | null> {
+async function fetchRelayed(fetching: Fetching, one: Draft): Promise<string | null> {
+  const { mesh, id, attempt, progress, isSingle, ending } = fetching;
+  const { file, jobId = id, path, to: draft } = one;
   const earlier = look(draft);
   const offset = earlier?.size ?? 0;
-  let left = file.size - offset;
-  let refusal = "";
+  const version = isSingle && offset === 0 ? "" : (file.version ?? "");
+  // Nodes prove a version of each file that may change, except of the job's logs, and except in release 0.8.0.
+  const isProven = file.version !== undefined;
+  let [bytes, arrived] = [offset, file];
+  let refusal: ApiError | undefined;
+  const onVersion = (read: string): void => void (isProven && (arrived = { ...file, ...parseVersion(read) }));
   async function* pieces(): AsyncGenerator<Uint8Array, void> {
-    if (left <= 0) return;
+    if (!isProven && bytes >= file.size) return;
     try {
-      for await (const piece of mesh.readJobFile(jobId, file, { attempt, offset })) {
-        signal.throwIfAborted();
-        // A file that still grows comes as long as it was when it was listed.
-        const own = piece.subarray(0, left);
-        left -= own.length;
+      for await (const piece of mesh.readJobFile(jobId, file, { attempt, offset, version, onVersion })) {
+        ending.signal.throwIfAborted();
+        // A log comes as long as it was when it was listed.
+        const own = isProven ? piece : piece.subarray(0, file.size - bytes);
+        bytes += own.length;
         progress.add(own.length);
         yield own;
-        if (left === 0) return;
+        if (!isProven && bytes === file.size) return;
       }
     } catch (error) {
       // Thrown on, it would drop pieces that are not on the disk yet.
-      if (!(error instanceof Error && error.name === "ApiError")) throw error;
-      refusal = error.message;
+      if (!(error instanceof ApiError)) throw error;
+      refusal = error;
     }
   }
   // A complete draft may be read-only already.
-  if (earlier?.size !== file.size)
+  if (earlier?.size !== file.size || file.version === SAVING)
     await pipeline(Readable.from(pieces()), createWriteStream(draft, { flags: "a" }));
-  if (refusal !== "") {
-    if (left === file.size) await rm(draft, { force: true });
-    return refusal;
+  if (refusal !== undefined) {
+    const hasChanged = refusal.code === "ABORTED";
+    if (hasChanged || bytes === 0) await rm(draft, { force: true });
+    return hasChanged && offset > 0 ? fetchRelayed(fetching, one) : refusal.message;
   }
-  if (left !== 0) {
+  if (!isProven && bytes !== file.size) {
     await rm(draft, { force: true });
     return "the job changed the file during the download";
   }
-  complete({ file, path, to: draft });
+  fetching.sizes.set(file, bytes);
+  complete({ file: arrived, path, to: draft });
   return null;
 }
 

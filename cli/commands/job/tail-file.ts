@@ -37,7 +37,7 @@ export async function tailFile(
 ): Promise<void> {
   let position: Position = { attempt, file, offset: await startOf(mesh, id, file, { lines, attempt }) };
   const printRest = async (): Promise<void> => {
-    for await (const piece of mesh.readJobFile(id, position.file, position)) {
+    for await (const piece of mesh.readJobFile(id, position.file, { ...position, tail: true })) {
       if (signal.aborted) return;
       position.offset += piece.length;
       await print(cli, piece);
@@ -102,7 +102,7 @@ async function startOf(
   for (let look = FIRST_LOOK_BYTES; ; look *= 8) {
     const offset = Math.max(0, file.size - look);
     const pieces: Uint8Array[] = [];
-    for await (const piece of mesh.readJobFile(id, file, { attempt, offset })) pieces.push(piece);
+    for await (const piece of mesh.readJobFile(id, file, { attempt, offset, tail: true })) pieces.push(piece);
     const text = Buffer.concat(pieces);
     // A line feed at the very end begins no line.
     let at = text.length - 1;

@@ -33,7 +33,7 @@ export async function listTaskFiles(
   cli: Cli,
   mesh: Mesh,
   id: number,
-  checkpoint: boolean,
+  options: { readonly checkpoint: boolean; readonly awaitSave: boolean },
 ): Promise<TaskFiles | null> {
   const all = await findTasks(mesh, id);
   if (all === null) return null;
@@ -48,7 +48,7 @@ export async function listTaskFiles(
       `these have not succeeded, so their files may be incomplete or missing: ${unfinished.slice(0, NAMED_MAX).join(", ")}${more}`,
     );
   const started = all.filter(({ attempts }) => attempts.some(({ startedAtMs }) => startedAtMs > 0));
-  const { listings, isWhole } = await listEach(cli, mesh, started, checkpoint);
+  const { listings, isWhole } = await listEach(cli, mesh, started, options);
   const inPlace = listings.find(({ listing }) => listing.inPlace)?.listing.inPlace;
   if (inPlace) note(cli, `job ${id} ran in place: the files of its working directory are in ${inPlace.path}`);
   return {
@@ -85,14 +85,14 @@ export async function listEach(
   cli: Cli,
   mesh: Mesh,
   tasks: readonly Job[],
-  checkpoint = false,
+  { checkpoint = false, awaitSave = false } = {},
 ): Promise<{ readonly listings: readonly TaskListing[]; readonly isWhole: boolean }> {
   const listings: TaskListing[][] = [];
   let isWhole = true;
   await someAtOnce(tasks.entries(), async ([nth, task]) => {
     const listing = await mesh
-      .jobFiles(task.id, { checkpoint })
-      .then((main) => withSidecars(mesh, main))
+      .jobFiles(task.id, { checkpoint, awaitSave })
+      .then((main) => withSidecars(mesh, main, awaitSave))
       .catch((error: unknown) => {
         if (!(error instanceof ApiError) || error.code === "UNAVAILABLE") throw error;
         note(cli, `cannot list the files of ${jobName(task)}: ${error.message}`);

@@ -7,7 +7,8 @@ import type { LogShipper } from "../../artifacts/logs/log-shipper.ts";
 import type { PartRunner } from "../part/part-runner.ts";
 import type { Agent } from "../agent.ts";
 import { attemptKey, type AssignedEntry } from "../ledger.ts";
-import { listJobFiles, readJobFile, writtenFolders, type JobPlaces, type ListedFiles } from "./job-files.ts";
+import { writtenFolders, type JobPlaces } from "./job-files.ts";
+import { listJobFiles, readJobFile, type ListedFiles } from "./serve-job-files.ts";
 import { hasRebootMark } from "../../artifacts/results/reboot-mark.ts";
 import { restoreLogs } from "./restore-logs.ts";
 
@@ -43,23 +44,17 @@ export class JobFilesService {
     return entry.exits.length > 0 && this.written(entry.job, entry.attempt.number) === null;
   }
 
-  async *list(request: ListJobFilesRequest__Output): AsyncGenerator<ListedFiles, void> {
+  async *list(request: ListJobFilesRequest__Output, signal: AbortSignal): AsyncGenerator<ListedFiles, void> {
     const part = this.#part(request);
     if (hasRebootMark(part.handle.dir)) {
       await restoreLogs(this.#shipper, part, part.logs());
       yield { mayBeTruncated: true };
     }
-    yield* listJobFiles(this.#places, part.entry);
+    yield* listJobFiles(this.#places, part, request, signal);
   }
 
-  async *read(request: ReadJobFileRequest__Output): AsyncGenerator<FilePiece, void> {
-    yield* readJobFile(
-      this.#places,
-      this.#part(request).entry,
-      request.path,
-      request.offset,
-      request.writtenOnly,
-    );
+  async *read(request: ReadJobFileRequest__Output, signal: AbortSignal): AsyncGenerator<FilePiece, void> {
+    yield* readJobFile(this.#places, this.#part(request), request, signal);
   }
 
   #part({ jobId: job, attempt }: { readonly jobId: number; readonly attempt: number }): PartRunner {

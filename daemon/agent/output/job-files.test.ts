@@ -5,7 +5,7 @@ import { FORMAT } from "../../../model/format.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
 import { attemptOf, cleanUp, jobSpec } from "../testing/agent.fixture.ts";
 import { nodeWith } from "../testing/part.fixture.ts";
-import { listJobFiles } from "./job-files.ts";
+import { listJobFiles } from "./serve-job-files.ts";
 
 afterEach(cleanUp);
 
@@ -19,7 +19,7 @@ async function list(format: number, written: readonly string[], more: Partial<Jo
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, "x");
   }
-  const pages = await Array.fromAsync(listJobFiles(context, part.entry));
+  const pages = await Array.fromAsync(listJobFiles(context, part, {}, new AbortController().signal));
   return pages.flatMap(({ files = [] }) => files.map(({ path }) => path)).toSorted();
 }
 

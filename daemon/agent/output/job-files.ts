@@ -1,6 +1,6 @@
 import { unpackedMark } from "../../../model/job/upload-list.ts";
-import { constants, existsSync } from "node:fs";
-import { basename, join, normalize, relative } from "node:path";
+import { existsSync } from "node:fs";
+import { basename, join, relative } from "node:path";
 import {
   CHECKPOINT_MARK_NAME,
   LAST_SAVE_NAME,
@@ -19,18 +19,11 @@ import {
 } from "../../../launch/layout.ts";
 import { hasCodeFolder } from "../../../model/job/code-folder.ts";
 import { borrowsCode, isFolderOfFirstNode, SHARED_FOLDER_NAME } from "../../../launch/shared-folder.ts";
-import type { FilePiece } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
-import type { JobFiles } from "../../../proto/gen/gpumesh/v1/JobFiles.ts";
-import { describeDenial, describeUpload, type WrittenFolder } from "../../artifacts/results/made-results.ts";
-import { files } from "../../guarded-fs/files.ts";
+import type { WrittenFolder } from "../../artifacts/results/made-results.ts";
 import type { AssignedEntry } from "../ledger.ts";
-import { runScript } from "../part/hooks/run-script.ts";
 import { isLink } from "../part/job-folder.ts";
 import type { PartContext } from "../part/part-context.ts";
 import { planPart } from "../part/part-plan.ts";
-import { findFiles, isShown, LOCKED_CONTENTS, type FoundFile } from "../../artifacts/results/find-files.ts";
-import { openOutput } from "../../artifacts/logs/output-file.ts";
-import { readPieces } from "../../artifacts/logs/read-pieces.ts";
 
 /** Exists in the attempt's folder once all inputs are in the working directory. */
 export const INPUTS_MARK = "code.inputs";
@@ -84,7 +77,16 @@ export function writtenFolders(places: JobPlaces, entry: AssignedEntry) {
     projectCopies,
   } = planPart(places, entry);
   const folders: WrittenFolder[] = [{ name: USAGE_FOLDER_NAME, path: join(dir, USAGE_FOLDER_NAME) }];
-  const written = { dir, folders, user: setup.user, owner, inPlace: "", ofMesh: [] as readonly string[] };
+  const checkpoint = (launch.kind === "launch" && entry.spec.checkpoint && launch.checkpoint?.path) || null;
+  const written = {
+    dir,
+    folders,
+    user: setup.user,
+    owner,
+    checkpoint,
+    inPlace: "",
+    ofMesh: [] as readonly string[],
+  };
   if (launch.kind === "refused") return written;
 
   const { logDirectory, workingDirectory, environment } = launch;
@@ -124,56 +126,4 @@ export function writtenFolders(places: JobPlaces, entry: AssignedEntry) {
   else if (workingDirectory === dir) folders.unshift({ ...code, path: dir, except: ofMesh });
   const isListed = folders.some(({ path }) => isWithin(workingDirectory, path));
   return { ...written, ofMesh, inPlace: isListed ? "" : workingDirectory };
-}
-
-export interface ListedFiles extends JobFiles {
-  files?: FoundFile[];
-}
-
-/** The files that the attempt has written into its folders, in pieces. */
-export async function* listJobFiles(
-  places: JobPlaces,
-  entry: AssignedEntry,
-): AsyncGenerator<ListedFiles, void> {
-  const { folders, user, inPlace } = writtenFolders(places, entry);
-  if (inPlace !== "") yield { inPlace };
-  for (const folder of folders) {
-    if ((await files.look(folder.path)) === null) continue;
-    for await (const found of findFiles(folder, user, { prefix: `${folder.name}/` }))
-      yield { files: found.filter(isShown) };
-  }
-}
-
-/** The bytes of one of these files, from an offset to its present end. Throws if there is no such file. */
-export async function* readJobFile(
-  places: JobPlaces,
-  entry: AssignedEntry,
-  path: string,
-  start: number,
-  writtenOnly = false,
-): AsyncGenerator<FilePiece, void> {
-  const { folders, owner, user } = writtenFolders(places, entry);
-  const folder = folders.find(({ name }) => path.startsWith(`${name}/`));
-  const below = path.slice((folder?.name.length ?? 0) + 1);
-  const isOfDaemon = folder?.except?.some((name) => isWithin(normalize(`./${below}`), name)) === true;
-  if (folder === undefined || isOfDaemon || below.split("/").includes(".."))
-    throw new Error(`job ${entry.job} has no file ${path} on this node`);
-  const onDisk = join(folder.path, below);
-  const file = await openOutput(onDisk, owner, constants.O_RDONLY | constants.O_NOFOLLOW);
-  // A folder is listed only if it is locked. The job's user looks, so that nobody learns more than that user could.
-  if (
-    file === null &&
-    (below === LOCKED_CONTENTS || (await runScript('[ -d "$1" ]', [onDisk], user)) === null)
-  )
-    throw new Error(describeDenial("folder"));
-  if (file === null) throw new Error(`job ${entry.job} has no file ${path} on this node`);
-  try {
-    const { ctimeMs } = await file.facts();
-    const mark = writtenOnly ? folder.newerThan : undefined;
-    if (mark !== undefined && ctimeMs <= ((await files.look(mark))?.mtimeMs ?? Infinity))
-      throw new Error(describeUpload(entry.job, path));
-    yield* readPieces(file, { jobId: entry.job, attempt: entry.attempt.number, path }, start);
-  } finally {
-    await file.close();
-  }
 }

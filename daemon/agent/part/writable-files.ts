@@ -10,12 +10,12 @@ export function sumWriteOffsets(pid: number): number {
 }
 
 /** See proc_pid_fd(5) and proc_pid_fdinfo(5). */
-export function listWritable(pid: number): readonly { readonly name: string; readonly fdinfo: string }[] {
+export function listWritable(pid: number): readonly Readonly<Record<"name" | "path" | "fdinfo", string>>[] {
   const describe = (file: string) => {
     const link = `/proc/${pid}/fd/${file}`;
     const path = lstatSync(link).mode & constants.S_IWUSR ? readlinkSync(link, "latin1") : "";
     if (!path.startsWith("/")) return null;
-    return { name: basename(path), fdinfo: readFileSync(`/proc/${pid}/fdinfo/${file}`, "latin1") };
+    return { name: basename(path), path, fdinfo: readFileSync(`/proc/${pid}/fdinfo/${file}`, "latin1") };
   };
   const files = askProc(() => readdirSync(`/proc/${pid}/fd`)) ?? [];
   return files.flatMap((file) => askProc(() => describe(file)) ?? []);

@@ -33,7 +33,7 @@ export async function listJobFiles(
   if (call.request.checkpoint && !job.array)
     return writeAll(listCheckpoint(neighbours, { ...call.request, writtenOnly }, signal), call);
   const { number, nodes } = attemptOf(job, call.request);
-  const request = { jobId: call.request.jobId, attempt: number, writtenOnly };
+  const request = { ...call.request, attempt: number, writtenOnly };
   const spec = parseJobSpec(job.specJson ?? "");
   const startedEmpty = spec.kind === "value" && startsEmpty(spec.value);
   const sidecars = (job.components ?? []).slice(1).map(({ id = 0, name = "" }) => ({ id, name }));

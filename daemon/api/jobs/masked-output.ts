@@ -41,14 +41,14 @@ export async function* readMaskedFile(
   if (mask.isEmpty) return yield* read(start);
   const from = Math.max(0, start - mask.reachBytes);
   const pieces = new MaskedPieces(mask, from, start);
-  let size = 0;
+  let origin: FileOrigin = {};
   for await (const piece of read(from)) {
-    size = Number(piece.size);
+    origin = describeOrigin(piece);
     const data = pieces.take(toBytes(piece));
-    if (data.length > 0) yield { size, data };
+    if (data.length > 0) yield { ...origin, data };
   }
   const data = pieces.end();
-  if (data.length > 0) yield { size, data };
+  if (data.length > 0) yield { ...origin, data };
 }
 
 /** Gives the file's own bytes, and throws `refusal` before any byte of a value. */
@@ -60,17 +60,25 @@ export async function* readUnlessSecret(
 ): AsyncGenerator<FilePiece, void> {
   if (mask.isEmpty) return yield* read(start);
   const from = Math.max(0, start - mask.reachBytes);
-  let [held, earlyBytes, size] = [Buffer.alloc(0), start - from, 0];
+  let [held, earlyBytes] = [Buffer.alloc(0), start - from];
+  let origin: FileOrigin = {};
   for await (const piece of read(from)) {
-    size = Number(piece.size);
+    origin = describeOrigin(piece);
     const bytes = Buffer.concat([held, toBytes(piece)]);
     if (!mask.bytes(bytes).subarray(earlyBytes).equals(bytes.subarray(earlyBytes))) throw refusal;
     const clearBytes = bytes.length - mask.countBegun(bytes);
-    if (clearBytes > earlyBytes) yield { size, data: bytes.subarray(earlyBytes, clearBytes) };
+    if (clearBytes > earlyBytes) yield { ...origin, data: bytes.subarray(earlyBytes, clearBytes) };
     held = bytes.subarray(clearBytes);
     earlyBytes = Math.max(0, earlyBytes - clearBytes);
   }
-  if (held.length > earlyBytes) yield { size, data: held.subarray(earlyBytes) };
+  if (held.length > earlyBytes) yield { ...origin, data: held.subarray(earlyBytes) };
+}
+
+type FileOrigin = Pick<FilePiece, "size" | "version">;
+
+/** Without the digests, which are those of the unmasked bytes. */
+function describeOrigin({ size, version }: FilePiece): FileOrigin {
+  return { size: Number(size), ...(version !== undefined && { version }) };
 }
 
 /** Only the holder knows the offset of a time, or of a distance from the end. */

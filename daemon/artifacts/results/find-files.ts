@@ -39,6 +39,8 @@ export interface FoundFile {
   readonly mode: number;
   /** The same for all hard links to one file; absent for a file with one name. */
   readonly linkGroup?: string;
+  /** As in the API's JobFile. */
+  readonly version?: string;
 }
 
 /** The arguments with which find(1) selects the job's own files and links. An action has to follow. */

@@ -15,7 +15,8 @@ import { files } from "../../guarded-fs/files.ts";
 import { resultsKey } from "../../../model/job/results.ts";
 import { removeFolder } from "../remove-folder.ts";
 import type { Copy } from "../streams/copy-results.ts";
-import type { Results } from "./made-results.ts";
+import { isLog, type Results } from "./made-results.ts";
+import { requireVersion, toVersion, type VersionRequest } from "./read-version.ts";
 import { isDiskFull } from "../streams/transfers.ts";
 import { dropDraftOfEarlierBoot, publishFolder } from "../publish-folder.ts";
 import { writeMark } from "../../../runtime/node-files.ts";
@@ -138,7 +139,8 @@ export class KeptResults {
     return { name, stdoutPath: path, stderrPath: path, owner: keeper()?.uid ?? null, ended: true };
   }
 
-  async *read(part: PartOfJob, path: string, start: number): AsyncGenerator<FilePiece, void> {
+  async *read(part: PartOfJob & VersionRequest): AsyncGenerator<FilePiece, void> {
+    const { path, offset } = part;
     const absent = new Error(`this node has no copy of ${path} of job ${part.jobId}`);
     if (path.split("/").includes("..")) throw absent;
     // A link in the way may lead to files of others.
@@ -147,7 +149,8 @@ export class KeptResults {
     const file = await openOutput(place, owner, constants.O_RDONLY | constants.O_NOFOLLOW);
     if (file === null) throw absent;
     try {
-      yield* readPieces(file, { ...part, path }, start);
+      if (!isLog(path)) requireVersion(toVersion(await file.facts()), part);
+      yield* readPieces(file, part, offset);
     } finally {
       await file.close();
     }

@@ -2,14 +2,10 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { readDisposable, writeDisposable } from "../../../runtime/node-files.ts";
+import { ROUNDING_MS, type FileVersion } from "../../../transfer/file-version.ts";
 import { decodeManifest, type FileEntry } from "../../../transfer/manifest.ts";
-import type { FoundFile } from "./find-files.ts";
 
 const CACHED_MAX = 4;
-/** find(1), stat(2) and a copy each round a file's time in their own way. */
-const ROUNDING_MS = 2;
-
-export type FileVersion = Pick<FoundFile, "size" | "changedAtMs">;
 
 /** The manifest of one part's results. It is that of a tree, but the bytes lie in plain files, so no two files share a block. */
 export class Manifest {
@@ -51,10 +47,6 @@ export function isEdited(
   found: FileVersion,
 ): boolean {
   return Math.abs(found.changedAtMs - mtimeMs) > ROUNDING_MS || found.size > size;
-}
-
-export function isSameVersion(one: FileVersion, other: FileVersion): boolean {
-  return one.size === other.size && Math.abs(one.changedAtMs - other.changedAtMs) <= ROUNDING_MS;
 }
 
 const cached = new Map<string, Manifest>();

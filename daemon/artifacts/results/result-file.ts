@@ -7,6 +7,7 @@ import { shareThread } from "../../../runtime/turns.ts";
 import { releaseBuffer, takeBuffer } from "../../../transfer/buffers.ts";
 import { hasDigest } from "../../../transfer/digest.ts";
 import { isWholeBlock, writeAll } from "../../../transfer/direct-io.ts";
+import type { FileVersion } from "../../../transfer/file-version.ts";
 import { NO_DATA } from "../../../transfer/frames.ts";
 import { BLOCK_BYTES, fileTime, pathOnDisk, shownPath, type FileEntry } from "../../../transfer/manifest.ts";
 import { runAs } from "../../executor/run-as.ts";
@@ -156,6 +157,12 @@ class ResultFile implements Disposable {
     this.#file = file;
     this.entry = entry;
     this.#isOwn = isOwn;
+  }
+
+  /** As the file is now. */
+  get version(): FileVersion {
+    const { size, mtimeMs } = fs.fstatSync(this.#file);
+    return { size, changedAtMs: mtimeMs };
   }
 
   /** Bytes within one block, in a buffer from `takeBuffer`. Null if that block is damaged. */

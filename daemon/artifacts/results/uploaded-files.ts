@@ -4,7 +4,7 @@ import { hasErrorCode } from "../../../runtime/errors.ts";
 import { parseUploads, type Upload } from "../../../model/job/upload-list.ts";
 import { TREE_CHANGES_NAME } from "./find-files.ts";
 import type { WrittenFolder } from "./made-results.ts";
-import { isSameVersion, type FileVersion } from "./manifest-file.ts";
+import { isSameVersion, type FileVersion } from "../../../transfer/file-version.ts";
 
 const { O_NOFOLLOW, O_NONBLOCK, O_RDONLY } = fs.constants;
 /**

@@ -1,3 +1,4 @@
+import { hasVersion } from "../../../transfer/file-version.ts";
 import { NO_DATA } from "../../../transfer/frames.ts";
 import type { FoundFile } from "../results/find-files.ts";
 import type { Results } from "../results/made-results.ts";
@@ -30,6 +31,8 @@ export function serveResults(results: Results): Service & AsyncDisposable {
     const data = await file.read(request.offset, request.length);
     if (data === null)
       throw new Error("the file is damaged (to accept it as it is, run touch on it on that node)");
+    if (request.version !== undefined && !hasVersion(file.version, request.version))
+      throw new Error("the job changed the file during the download");
     return data;
   };
   return Object.assign(service, { [Symbol.asyncDispose]: async () => void (await pages.return(undefined)) });

@@ -1,6 +1,6 @@
 import { lstatSync } from "node:fs";
 import { byPath, parentPath, pathOnDisk, shownPath } from "../../../transfer/manifest.ts";
-import { isSameVersion } from "../../artifacts/results/manifest-file.ts";
+import { isSameVersion } from "../../../transfer/file-version.ts";
 import type { StoredTree } from "../../artifacts/trees/block-store.ts";
 import {
   scanFolder,

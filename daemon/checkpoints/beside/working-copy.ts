@@ -1,7 +1,7 @@
 import { lstatSync, realpathSync } from "node:fs";
 import { relative } from "node:path";
 import { pathOnDisk, storedPath } from "../../../transfer/manifest.ts";
-import { isSameVersion } from "../../artifacts/results/manifest-file.ts";
+import { isSameVersion } from "../../../transfer/file-version.ts";
 import type { StoredTree } from "../../artifacts/trees/block-store.ts";
 import { signature, unlessGone, type Exclusion } from "../../artifacts/trees/scan-folder.ts";
 import { RESTORED, type LiveEntry, type MergedEntry, type NodeEntry } from "../gang/merge.ts";

@@ -1,6 +1,6 @@
 import type { CaptureRequest, Observation } from "../snapshots/checkpoint-directory.ts";
 import type { Capture } from "../snapshots/directory-snapshot.ts";
-import { BUSY_MS, QUIET_MS, quietMsAfter, SHORT_QUIET_MS } from "../watching/quiet-times.ts";
+import { BUSY_MS, QUIET_MS, quietMsAfter, SHORT_QUIET_MS } from "../../../transfer/quiet-times.ts";
 import {
   followsMark,
   haveMarkedOnNotice,

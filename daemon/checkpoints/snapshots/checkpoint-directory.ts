@@ -73,7 +73,7 @@ import { WorkingCopy, type CopyOptions } from "../beside/working-copy.ts";
 import { toExclusion } from "./exclusions.ts";
 import { isOnTmpfs } from "../../../runtime/tmpfs.ts";
 import { SHARED_BYTES_MAX } from "../../../transfer/block-cutter.ts";
-import { SHORT_QUIET_MS } from "../watching/quiet-times.ts";
+import { SHORT_QUIET_MS } from "../../../transfer/quiet-times.ts";
 import { SaveCount } from "../watching/save-count.ts";
 
 /** The Python client reads it at each start and each save, whether the program loads anything or not. */

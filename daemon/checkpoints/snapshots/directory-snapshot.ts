@@ -1,4 +1,4 @@
-import { isSameVersion } from "../../artifacts/results/manifest-file.ts";
+import { isSameVersion } from "../../../transfer/file-version.ts";
 import { SHARED_BYTES_MAX, type FileContent } from "../../../transfer/block-cutter.ts";
 import { beginsSection, byPath, type FileEntry } from "../../../transfer/manifest.ts";
 import { isKnownLog } from "../../../transfer/save-names.ts";

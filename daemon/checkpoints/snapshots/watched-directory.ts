@@ -29,7 +29,7 @@ import type {
 } from "./checkpoint-directory.ts";
 import type { calls, WorkerDirectory } from "./checkpoint-worker.ts";
 import { FREEZE_MS_MAX } from "../gang/pin-gang.ts";
-import { SHORT_QUIET_MS } from "../watching/quiet-times.ts";
+import { SHORT_QUIET_MS } from "../../../transfer/quiet-times.ts";
 import { isAfterNotice } from "../watching/save-on-notice.ts";
 import type { SaveObservation } from "../watching/save-watch.ts";
 import type { Restore } from "../restoring/restore-directory.ts";

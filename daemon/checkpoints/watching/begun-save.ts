@@ -14,7 +14,7 @@ import {
   toSaveName,
   type Write,
 } from "./names-of-saves.ts";
-import { QUIET_MS } from "./quiet-times.ts";
+import { QUIET_MS } from "../../../transfer/quiet-times.ts";
 import { TICK_MS } from "./save-on-notice.ts";
 import { isBeforeMark } from "./since-touch.ts";
 

@@ -19,7 +19,13 @@ import { BetweenSaves } from "./between-saves.ts";
 import { STATUS_REWRITES } from "./save-detector.ts";
 import { isWeights, type Write as Dated } from "./names-of-saves.ts";
 import { SaveOrder } from "./save-order.ts";
-import { BUSY_MS, QUIET_MS, QUIET_MS_MAX, quietMsAfter, SHORT_QUIET_MS } from "./quiet-times.ts";
+import {
+  BUSY_MS,
+  QUIET_MS,
+  QUIET_MS_MAX,
+  quietMsAfter,
+  SHORT_QUIET_MS,
+} from "../../../transfer/quiet-times.ts";
 import { findOpenForWriting } from "./writers.ts";
 
 /** Two whole saves differ a little in size. */

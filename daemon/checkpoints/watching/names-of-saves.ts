@@ -2,7 +2,7 @@ import { dirname } from "node:path";
 import { NO_SAVE_BYTES_MAX, type SaveName } from "../../../model/job/checkpoint.ts";
 import { BYPRODUCT, RESULT, TABLE, WEIGHTS } from "../../../transfer/save-names.ts";
 import type { Scanned } from "../../artifacts/trees/scan-folder.ts";
-import { QUIET_MS, SHORT_QUIET_MS } from "./quiet-times.ts";
+import { QUIET_MS, SHORT_QUIET_MS } from "../../../transfer/quiet-times.ts";
 import { holdsWeights, SHARE_OF_LARGEST_MIN } from "./save-count.ts";
 import { DRAFT } from "./since-touch.ts";
 

@@ -6,7 +6,7 @@ import { WEIGHTS } from "../../../transfer/save-names.ts";
 import { suggestMark } from "../../../transfer/suggest-mark.ts";
 import type { CheckpointLocation } from "../../agent/part/job-storage.ts";
 import { findFiles, type FoundFile } from "../../artifacts/results/find-files.ts";
-import { QUIET_MS } from "./quiet-times.ts";
+import { QUIET_MS } from "../../../transfer/quiet-times.ts";
 
 /** A warning if the job has saved weights beside its checkpoint directory since this time (Unix ms), and none in it; else empty. */
 export async function findStraySave(

@@ -8,6 +8,8 @@ import { jobId, nodeId } from "../../../model/ids.ts";
 import { parseResultsKey, resultsKey } from "../../../model/job/results.ts";
 import { shellWord } from "../../../model/text/shell-word.ts";
 import { BLOCK_BYTES, shownPath, storedPath } from "../../../transfer/manifest.ts";
+import { formatVersion } from "../../../transfer/file-version.ts";
+import { requireVersion } from "../../artifacts/results/read-version.ts";
 import type { JobFilesService } from "../../agent/output/job-files-service.ts";
 import { locateFiles } from "../../api/jobs/locate-files.ts";
 import type { Repair } from "../../artifacts/results/check-results.ts";
@@ -90,6 +92,9 @@ export class HeldResults {
     const entry = await this.#worker.call("findResult", { ...results, path });
     if (entry === undefined) return yield* unchecked();
     const { size, blocks } = entry;
+    const found = { size, changedAtMs: entry.mtimeMs };
+    requireVersion(found, request);
+    const version = formatVersion(found);
     if (request.withDigests)
       for (let at = 0; at < blocks.length; at += DIGESTS_A_PIECE)
         yield { size, digests: blocks.slice(at, at + DIGESTS_A_PIECE) };
@@ -102,7 +107,7 @@ export class HeldResults {
       }
       if (data.length === 0) return;
       for (let at = 0; at < data.length; at += PIECE_BYTES)
-        yield { size, data: data.subarray(at, at + PIECE_BYTES) };
+        yield { size, version, data: data.subarray(at, at + PIECE_BYTES) };
       offset += data.length;
     }
   }

@@ -65,7 +65,7 @@ export function holderCalls(options: HolderOptions) {
     ListHeldFiles: (call) =>
       stream(call, async function* () {
         const part = { ...call.request, node: self };
-        for await (const page of jobFiles.list(part))
+        for await (const page of jobFiles.list(part, abortedBy(call)))
           yield page.files ? await heldResults.compare(part, page.files) : page;
         yield* heldResults.listMissing(part);
       }),
@@ -79,13 +79,11 @@ export function holderCalls(options: HolderOptions) {
       }),
     ReadHeldFile: (call) => {
       const request = { ...call.request, node: self };
-      stream(call, () => heldResults.read(request, () => jobFiles.read(request)));
+      stream(call, () => heldResults.read(request, () => jobFiles.read(request, abortedBy(call))));
     },
     ReadKeptFile: (call) => {
       const { request } = call;
-      stream(call, () =>
-        heldResults.read(request, () => results.read(request, request.path, request.offset)),
-      );
+      stream(call, () => heldResults.read(request, () => results.read(request)));
     },
     ListHeldCheckpoint: (call) =>
       stream(call, async function* () {

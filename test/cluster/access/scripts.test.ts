@@ -111,10 +111,7 @@ it("the Python client takes ordinary types, and crosses processes", async () => 
   expect(said).toBe("['f']\nGpumeshError not_found\nJobRefused invalid_argument\n");
 });
 
-it.each([
-  ["w", "aborted\n"],
-  ["a", "AAAABBBBBBBB\n"],
-])("a download is one version, if the file is opened with %s during a break", async (mode, expected) => {
+it.each(["w", "a"])("a download fails, if the file is opened with %s during a break", async (mode) => {
   const said = await python(
     "job = mesh.run('cd $GPUMESH_JOB_TEMP; printf AAAA >model; pwd -P; exec sleep 600', None, slots_per_node=1)",
     "folder, stream = next(mesh.logs(job)), mesh._stream",
@@ -129,7 +126,7 @@ it.each([
     "except gpumesh.GpumeshError as error: print(error.code)",
     "mesh.cancel(job, now=True)",
   );
-  expect(said).toBe(expected);
+  expect(said).toBe("aborted\n");
 });
 
 it("a Python program runs a sweep and finds its best trial", async () => {

@@ -5,7 +5,7 @@ import { FREE_BYTES_MIN, SMALL_DISK_PARTS } from "../../../daemon/artifacts/tree
 import { DELAY_FACTOR } from "../../../daemon/checkpoints/watching/named-marks.ts";
 import { FREEZE_MS_MAX } from "../../../daemon/checkpoints/gang/pin-gang.ts";
 import { COPIED_BYTES_MAX } from "../../../daemon/checkpoints/snapshots/pinned-files.ts";
-import { QUIET_MS, QUIET_MS_MAX, QUIET_MS_PER_GB } from "../../../daemon/checkpoints/watching/quiet-times.ts";
+import { QUIET_MS, QUIET_MS_MAX, QUIET_MS_PER_GB } from "../../../transfer/quiet-times.ts";
 import { STATUS_REWRITES } from "../../../daemon/checkpoints/watching/save-detector.ts";
 import { STALE_MS_MAX, UNMARKED_SAVES_MAX } from "../../../daemon/checkpoints/gang/snapshot-policy.ts";
 import { PASS_EVERY_MS } from "../../../daemon/disk-space/collector.ts";

@@ -1,3 +1,5 @@
+import { SAVE_WAIT_MS_MAX } from "../../../daemon/agent/output/saves.ts";
+import { QUIET_MS } from "../../../transfer/quiet-times.ts";
 import type { StatsFs } from "node:fs";
 import { DIRECT_BYTES_MIN, DIRECT_FILES_MIN } from "../../../cli/commands/job/save-files.ts";
 import { BYTES_MAX as CODE_BYTES_MAX } from "../../../cli/commands/submit/code/send-code.ts";
@@ -104,7 +106,11 @@ itStates("docs/reference/shared-folder.md", [
 
 itStates("docs/jobs/results.md", [smallLogs, `logs stay for ${logRetention}`]);
 
-itStates("docs/reference/results.md", [`copying makes no progress for ${minutes(TRY_MS_MAX)}`]);
+itStates("docs/reference/results.md", [
+  `copying makes no progress for ${minutes(TRY_MS_MAX)}`,
+  `waits up to ${seconds(SAVE_WAIT_MS_MAX)} for the end of a save`,
+  `left it alone for ${seconds(QUIET_MS)}`,
+]);
 
 itStates("docs/jobs/buckets.md", [`keeps the newest ${NEWEST_KEPT} checkpoints`]);
 

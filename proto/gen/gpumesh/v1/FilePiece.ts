@@ -12,6 +12,11 @@ export interface FilePiece {
    * One for each 4 MiB from the start of the file, in hexadecimal: SHA-256, or BLAKE3 after a further `b3`.
    */
   'digests'?: (string)[];
+  /**
+   * Of a job's file. If it is there, the node ends the call with ABORTED instead of sending bytes of another version.
+   */
+  'version'?: (string);
+  '_version'?: "version";
 }
 
 export interface FilePiece__Output {
@@ -24,4 +29,9 @@ export interface FilePiece__Output {
    * One for each 4 MiB from the start of the file, in hexadecimal: SHA-256, or BLAKE3 after a further `b3`.
    */
   'digests': (string)[];
+  /**
+   * Of a job's file. If it is there, the node ends the call with ABORTED instead of sending bytes of another version.
+   */
+  'version'?: (string);
+  '_version'?: "version";
 }

@@ -18,6 +18,11 @@ export interface JobFile {
    * The permission bits.
    */
   'mode'?: (number);
+  /**
+   * Only of a file that may still change. It is `saving` while a save of the file is not over.
+   */
+  'version'?: (string);
+  '_version'?: "version";
 }
 
 export interface JobFile__Output {
@@ -36,4 +41,9 @@ export interface JobFile__Output {
    * The permission bits.
    */
   'mode': (number);
+  /**
+   * Only of a file that may still change. It is `saving` while a save of the file is not over.
+   */
+  'version'?: (string);
+  '_version'?: "version";
 }

@@ -14,7 +14,7 @@ export interface JobFiles {
    */
   'fault'?: (string);
   /**
-   * The working directory of a job that ran in place. Its files are not listed.
+   * The working directory of a job that ran in place. At most its checkpoint directory is listed.
    */
   'inPlace'?: (string);
   /**
@@ -55,7 +55,7 @@ export interface JobFiles__Output {
    */
   'fault': (string);
   /**
-   * The working directory of a job that ran in place. Its files are not listed.
+   * The working directory of a job that ran in place. At most its checkpoint directory is listed.
    */
   'inPlace': (string);
   /**

@@ -20,6 +20,14 @@ export interface ListJobFilesRequest {
    * Leave out the uploaded files that the job has not changed. Only daemons set it, by the caller's rights.
    */
   'writtenOnly'?: (boolean);
+  /**
+   * Also list the checkpoint directory of a job that runs in place. Only the job's user and operators get it.
+   */
+  'withInPlace'?: (boolean);
+  /**
+   * First wait up to 20 s for the end of a save, so that the listed files belong to one.
+   */
+  'awaitSave'?: (boolean);
   '_checkpointName'?: "checkpointName";
 }
 
@@ -41,5 +49,13 @@ export interface ListJobFilesRequest__Output {
    * Leave out the uploaded files that the job has not changed. Only daemons set it, by the caller's rights.
    */
   'writtenOnly': (boolean);
+  /**
+   * Also list the checkpoint directory of a job that runs in place. Only the job's user and operators get it.
+   */
+  'withInPlace': (boolean);
+  /**
+   * First wait up to 20 s for the end of a save, so that the listed files belong to one.
+   */
+  'awaitSave': (boolean);
   '_checkpointName'?: "checkpointName";
 }

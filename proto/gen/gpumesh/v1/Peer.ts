@@ -24,6 +24,7 @@ import type { DialReply as _gpumesh_v1_DialReply, DialReply__Output as _gpumesh_
 import type { DialRequest as _gpumesh_v1_DialRequest, DialRequest__Output as _gpumesh_v1_DialRequest__Output } from '../../gpumesh/v1/DialRequest.ts';
 import type { DirectoryObservation as _gpumesh_v1_DirectoryObservation, DirectoryObservation__Output as _gpumesh_v1_DirectoryObservation__Output } from '../../gpumesh/v1/DirectoryObservation.ts';
 import type { DirectoryRequest as _gpumesh_v1_DirectoryRequest, DirectoryRequest__Output as _gpumesh_v1_DirectoryRequest__Output } from '../../gpumesh/v1/DirectoryRequest.ts';
+import type { DiskContents as _gpumesh_v1_DiskContents, DiskContents__Output as _gpumesh_v1_DiskContents__Output } from '../../gpumesh/v1/DiskContents.ts';
 import type { FetchFromHubRequest as _gpumesh_v1_FetchFromHubRequest, FetchFromHubRequest__Output as _gpumesh_v1_FetchFromHubRequest__Output } from '../../gpumesh/v1/FetchFromHubRequest.ts';
 import type { FetchResultsRequest as _gpumesh_v1_FetchResultsRequest, FetchResultsRequest__Output as _gpumesh_v1_FetchResultsRequest__Output } from '../../gpumesh/v1/FetchResultsRequest.ts';
 import type { FilePiece as _gpumesh_v1_FilePiece, FilePiece__Output as _gpumesh_v1_FilePiece__Output } from '../../gpumesh/v1/FilePiece.ts';
@@ -69,6 +70,7 @@ import type { LookForFolderReply as _gpumesh_v1_LookForFolderReply, LookForFolde
 import type { LookForFolderRequest as _gpumesh_v1_LookForFolderRequest, LookForFolderRequest__Output as _gpumesh_v1_LookForFolderRequest__Output } from '../../gpumesh/v1/LookForFolderRequest.ts';
 import type { MarkObservation as _gpumesh_v1_MarkObservation, MarkObservation__Output as _gpumesh_v1_MarkObservation__Output } from '../../gpumesh/v1/MarkObservation.ts';
 import type { MarkRequest as _gpumesh_v1_MarkRequest, MarkRequest__Output as _gpumesh_v1_MarkRequest__Output } from '../../gpumesh/v1/MarkRequest.ts';
+import type { MeasureDiskRequest as _gpumesh_v1_MeasureDiskRequest, MeasureDiskRequest__Output as _gpumesh_v1_MeasureDiskRequest__Output } from '../../gpumesh/v1/MeasureDiskRequest.ts';
 import type { PinDirectoryReply as _gpumesh_v1_PinDirectoryReply, PinDirectoryReply__Output as _gpumesh_v1_PinDirectoryReply__Output } from '../../gpumesh/v1/PinDirectoryReply.ts';
 import type { PlaceArtifactReply as _gpumesh_v1_PlaceArtifactReply, PlaceArtifactReply__Output as _gpumesh_v1_PlaceArtifactReply__Output } from '../../gpumesh/v1/PlaceArtifactReply.ts';
 import type { PlaceArtifactRequest as _gpumesh_v1_PlaceArtifactRequest, PlaceArtifactRequest__Output as _gpumesh_v1_PlaceArtifactRequest__Output } from '../../gpumesh/v1/PlaceArtifactRequest.ts';
@@ -526,6 +528,15 @@ export interface PeerClient extends grpc.Client {
   lookForFolder(argument: _gpumesh_v1_LookForFolderRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_LookForFolderReply__Output>): grpc.ClientUnaryCall;
   lookForFolder(argument: _gpumesh_v1_LookForFolderRequest, callback: grpc.requestCallback<_gpumesh_v1_LookForFolderReply__Output>): grpc.ClientUnaryCall;
   
+  MeasureDisk(argument: _gpumesh_v1_MeasureDiskRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_DiskContents__Output>): grpc.ClientUnaryCall;
+  MeasureDisk(argument: _gpumesh_v1_MeasureDiskRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_DiskContents__Output>): grpc.ClientUnaryCall;
+  MeasureDisk(argument: _gpumesh_v1_MeasureDiskRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_DiskContents__Output>): grpc.ClientUnaryCall;
+  MeasureDisk(argument: _gpumesh_v1_MeasureDiskRequest, callback: grpc.requestCallback<_gpumesh_v1_DiskContents__Output>): grpc.ClientUnaryCall;
+  measureDisk(argument: _gpumesh_v1_MeasureDiskRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_DiskContents__Output>): grpc.ClientUnaryCall;
+  measureDisk(argument: _gpumesh_v1_MeasureDiskRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_DiskContents__Output>): grpc.ClientUnaryCall;
+  measureDisk(argument: _gpumesh_v1_MeasureDiskRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_DiskContents__Output>): grpc.ClientUnaryCall;
+  measureDisk(argument: _gpumesh_v1_MeasureDiskRequest, callback: grpc.requestCallback<_gpumesh_v1_DiskContents__Output>): grpc.ClientUnaryCall;
+  
   ObserveDirectory(argument: _gpumesh_v1_DirectoryRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_DirectoryObservation__Output>): grpc.ClientUnaryCall;
   ObserveDirectory(argument: _gpumesh_v1_DirectoryRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_DirectoryObservation__Output>): grpc.ClientUnaryCall;
   ObserveDirectory(argument: _gpumesh_v1_DirectoryRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_DirectoryObservation__Output>): grpc.ClientUnaryCall;
@@ -961,6 +972,8 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
    */
   LookForFolder: grpc.handleUnaryCall<_gpumesh_v1_LookForFolderRequest__Output, _gpumesh_v1_LookForFolderReply>;
   
+  MeasureDisk: grpc.handleUnaryCall<_gpumesh_v1_MeasureDiskRequest__Output, _gpumesh_v1_DiskContents>;
+  
   ObserveDirectory: grpc.handleUnaryCall<_gpumesh_v1_DirectoryRequest__Output, _gpumesh_v1_DirectoryObservation>;
   
   /**
@@ -1103,6 +1116,7 @@ export interface PeerDefinition extends grpc.ServiceDefinition {
   LocateFiles: MethodDefinition<_gpumesh_v1_LocateFilesRequest, _gpumesh_v1_LocateFilesReply, _gpumesh_v1_LocateFilesRequest__Output, _gpumesh_v1_LocateFilesReply__Output>
   LocateUpload: MethodDefinition<_gpumesh_v1_ReadJobUploadRequest, _gpumesh_v1_Content, _gpumesh_v1_ReadJobUploadRequest__Output, _gpumesh_v1_Content__Output>
   LookForFolder: MethodDefinition<_gpumesh_v1_LookForFolderRequest, _gpumesh_v1_LookForFolderReply, _gpumesh_v1_LookForFolderRequest__Output, _gpumesh_v1_LookForFolderReply__Output>
+  MeasureDisk: MethodDefinition<_gpumesh_v1_MeasureDiskRequest, _gpumesh_v1_DiskContents, _gpumesh_v1_MeasureDiskRequest__Output, _gpumesh_v1_DiskContents__Output>
   ObserveDirectory: MethodDefinition<_gpumesh_v1_DirectoryRequest, _gpumesh_v1_DirectoryObservation, _gpumesh_v1_DirectoryRequest__Output, _gpumesh_v1_DirectoryObservation__Output>
   PinDirectory: MethodDefinition<_gpumesh_v1_CaptureDirectoryRequest, _gpumesh_v1_PinDirectoryReply, _gpumesh_v1_CaptureDirectoryRequest__Output, _gpumesh_v1_PinDirectoryReply__Output>
   PlaceArtifact: MethodDefinition<_gpumesh_v1_PlaceArtifactRequest, _gpumesh_v1_PlaceArtifactReply, _gpumesh_v1_PlaceArtifactRequest__Output, _gpumesh_v1_PlaceArtifactReply__Output>

@@ -19,7 +19,7 @@ export interface ReadJobFileRequest {
    */
   'checkpoint'?: (string);
   /**
-   * Read a damaged result as it is. Otherwise the call ends with DATA_LOSS unless another node has an intact copy.
+   * Read a damaged or changing file as it is. Otherwise damage ends the call with DATA_LOSS, unless another node has an intact copy.
    */
   'unchecked'?: (boolean);
   /**
@@ -30,6 +30,14 @@ export interface ReadJobFileRequest {
    * Refuse an uploaded file that the job has not changed. Only daemons set it, by the caller's rights.
    */
   'writtenOnly'?: (boolean);
+  /**
+   * As listed, or as in an earlier piece: end with ABORTED if the file is in another version. Without it, any whole version comes.
+   */
+  'version'?: (string);
+  /**
+   * Read a changing file as far as it is, with no wait for a save and no proof that it is one version.
+   */
+  'tail'?: (boolean);
 }
 
 export interface ReadJobFileRequest__Output {
@@ -49,7 +57,7 @@ export interface ReadJobFileRequest__Output {
    */
   'checkpoint': (string);
   /**
-   * Read a damaged result as it is. Otherwise the call ends with DATA_LOSS unless another node has an intact copy.
+   * Read a damaged or changing file as it is. Otherwise damage ends the call with DATA_LOSS, unless another node has an intact copy.
    */
   'unchecked': (boolean);
   /**
@@ -60,4 +68,12 @@ export interface ReadJobFileRequest__Output {
    * Refuse an uploaded file that the job has not changed. Only daemons set it, by the caller's rights.
    */
   'writtenOnly': (boolean);
+  /**
+   * As listed, or as in an earlier piece: end with ABORTED if the file is in another version. Without it, any whole version comes.
+   */
+  'version': (string);
+  /**
+   * Read a changing file as far as it is, with no wait for a save and no proof that it is one version.
+   */
+  'tail': (boolean);
 }

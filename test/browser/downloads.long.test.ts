@@ -1,0 +1,5 @@
+// Needs: chromium, python
+import { describe } from "vitest";
+import { downloadCases } from "./cases/downloads.ts";
+
+describe("100 downloads by each client", () => downloadCases(25));
