@@ -39,6 +39,8 @@ export default defineConfig({
     "typescript/consistent-return": "off",
     "typescript/no-unsafe-type-assertion": "off",
     "unicorn/consistent-function-scoping": "off",
+    // It takes a BroadcastChannel for a window. Only a window has a target origin.
+    "unicorn/require-post-message-target-origin": "off",
     // Tests cast their stand-ins, and `void` makes a short callback return nothing.
     "typescript/no-meaningless-void-operator": "off",
     "typescript/no-unsafe-class-instance-assignment": "off",

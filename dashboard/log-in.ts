@@ -27,7 +27,6 @@ export function shareLogIn(isLoggedIn: () => boolean, given: () => void): void {
 }
 
 function tell(message: TabMessage): void {
-  // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a BroadcastChannel has only its own origin
   otherTabs.postMessage(message);
 }
 

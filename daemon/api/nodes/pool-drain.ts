@@ -1,3 +1,4 @@
+import { guessPoolDrainTime } from "../../../migration/drain-scope.ts";
 import type { Drain, NodeRecord } from "../../../model/node/node.ts";
 import type { PoolPlan } from "../../../model/pool/pool-plan.ts";
 
@@ -15,9 +16,7 @@ export interface PoolDrain {
 export function findPoolDrain(nodes: readonly NodeRecord[], plan: PoolPlan | undefined): PoolDrain {
   const members = nodes.filter(({ leaving, leftBehindAt }) => !leaving && leftBehindAt === null);
   const drained = members.flatMap((node) => (node.drain === null ? [] : { ...node, drain: node.drain }));
-  // A drain of format 9 has no scope. A pool's drain left no node out, and gave those without a drain the same time.
-  const newest = drained.reduce((latest, { drain }) => Math.max(latest, drain.since), 0);
-  const since = plan === undefined ? drained.length === members.length && newest : plan.drained?.since;
+  const since = guessPoolDrainTime(members, plan);
   const drainedAlone = drained.filter(({ drain }) =>
     drain.scope === undefined ? drain.since !== since : drain.scope === "node",
   );
