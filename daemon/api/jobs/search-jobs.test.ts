@@ -41,6 +41,7 @@ it.each<[Partial<Search>, number[]]>([
   [{}, [5, 3, 2, 1]],
   [{ text: " EVA  bob" }, [2]],
   [{ text: "4" }, [4]],
+  [{ text: "TRAIN" }, [5, 4, 3, 2, 1]],
   [{ user: "bob" }, [3, 2]],
   [{ kind: "sweep" }, [3]],
   [{ sort: "name", offset: 1, limit: 2 }, [3, 1]],

@@ -135,7 +135,7 @@ function matcher(view: StateView, search: Search, user: Principal): (entry: Entr
     const text = words.length === 0 ? "" : searchedText(entry);
     const isGrouped = search.arrayId === 0 && kind === "job" && spec && groupOf(spec) !== undefined;
     return (
-      (!isGrouped || words.includes(String(id))) &&
+      (!isGrouped || words.some((word) => word === String(id) || singlesOutTrial(view, entry, word))) &&
       (search.kind === "" || search.kind === kind) &&
       (search.user === "" || search.user === submittedBy) &&
       words.every((word) => word === String(id) || text.includes(word)) &&
@@ -144,6 +144,12 @@ function matcher(view: StateView, search: Search, user: Principal): (entry: Entr
       isSeen(spec?.workspace ?? workspaceOfJob(view, id))
     );
   };
+}
+
+/** The word is in a trial's name, and would find neither its sweep nor a job by number. */
+function singlesOutTrial(view: StateView, { name, spec }: Entry, word: string): boolean {
+  if (spec?.trial === undefined || /^\d+$/.test(word) || !foldText(name).includes(word)) return false;
+  return !foldText(view.sweeps.get(spec.trial.sweep)?.name ?? "").includes(word);
 }
 
 function searchedText({ name, record, spec }: Entry): string {

@@ -21,7 +21,7 @@ export interface SearchJobsRequest {
    */
   'kind'?: (string);
   /**
-   * Searches the tasks of this array. With 0, a task or trial is found only by its number.
+   * Searches the tasks of this array. With 0, a task is found only by its number, and a trial by its number or name.
    */
   'arrayId'?: (number | string | Long);
   /**
@@ -63,7 +63,7 @@ export interface SearchJobsRequest__Output {
    */
   'kind': (string);
   /**
-   * Searches the tasks of this array. With 0, a task or trial is found only by its number.
+   * Searches the tasks of this array. With 0, a task is found only by its number, and a trial by its number or name.
    */
   'arrayId': (number);
   /**
