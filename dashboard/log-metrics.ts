@@ -149,7 +149,7 @@ class MetricReports {
   }
 
   push({ text, end }: Piece): void {
-    if (this.#isLastPending) (this.#steps.pop(), this.#values.pop());
+    if (this.#isLastPending) for (const column of [this.#steps, this.#values]) column.pop();
     this.#reader.push(text);
     const { pending } = this.#reader;
     this.#isLastPending = pending !== undefined;

@@ -153,6 +153,7 @@ export class Plot extends Component<Props> {
       axes: axisOptions(() => this.props, paint),
       scales: {
         x: { time: isTime, range: isBars ? aroundBars : () => [...(this.props.zoom ?? this.#whole)] },
+        // oxlint-disable-next-line typescript/no-unsafe-enum-assignment -- uPlot's enum exists only in its types.
         y: { distr: scale === "log" ? 3 : 1, range: (_, least, most) => yRange(this.props, least, most) },
       },
       hooks: {

@@ -31,9 +31,7 @@ export function chartCases(): void {
       /restart at 21 \(attempt 2\).*checkpoint at.*repeated/,
     );
     // Values from 0.330 to 0.334 fill the height, and the last fifth is shaded.
-    expect(await inked(loss, "line")).toMatchObject({
-      height: expect.toSatisfy((share: number) => share > 0.7),
-    });
+    expect((await inked(loss, "line")).height).toBeGreaterThan(0.7);
     expect((await inked(loss, "shade")).width).toBeCloseTo(0.2, 1);
     await picture(page, "resumed");
 
