@@ -85,8 +85,8 @@ export function presentNode(
       const sickSinceMs = record.sickGpus?.find(({ uuid }) => uuid === gpu.uuid)?.since ?? 0;
       return devicesOf(gpu).map((device) => {
         const reading = consensus.gpuMeterOf?.(record.id)?.readingOf(device.uuid);
-        const news = isHeard ? reading && { reading } : { unknown: true };
-        return { ...presentGpu(device, allocations), nearest, sickSinceMs, ...news };
+        const report = isHeard ? reading && { reading } : { unknown: true };
+        return { ...presentGpu(device, allocations), nearest, sickSinceMs, ...report };
       });
     }),
     interfaces: (facts?.inventory.interfaces ?? []).map((network) => ({
