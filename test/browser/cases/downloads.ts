@@ -34,6 +34,8 @@ os.makedirs("out", exist_ok=True)
 for one in (quick, 1), (pausing, 0.4), (reopening, 0.5), (renaming, 0.4):
     threading.Thread(target=repeat, args=one).start()
 `;
+/** So many users of each client download at once, because a download may wait. */
+const USERS_MAX = 3;
 const REFUSAL = /changed .* during the download|is still saving/;
 
 /** Resolves to the bytes of a file of the job, or rejects with the words that its user sees. */
@@ -46,25 +48,27 @@ export function downloadCases(rounds: number): void {
     await expect.poll(() => listPaths(id), PATIENT).toContain("code/out/renaming");
     const clients = { page: byPage, cli: byCli, node: byNode, python: byPython };
     const counts: Record<string, number> = {};
-    const lanes = Object.entries(clients).map(async ([client, connect]) => {
-      const download = await connect(id);
-      const lane = async (save: string): Promise<void> => {
-        for (let round = 0; round < rounds; round++) {
+    const useClient = async ([client, connect]: [string, typeof byPage]): Promise<void> => {
+      const queues = SAVES.map((save) => Array.from({ length: rounds }, () => save).values());
+      const work = async (download: Download, queue: Iterable<string>): Promise<void> => {
+        for (const save of queue) {
           const outcome = await download(`code/out/${save}`).then(classify, (error: unknown) =>
             REFUSAL.test(String(error)) ? "error" : `wrong error ${String(error)}`,
           );
-          counts[`${client}, ${save}: ${outcome}`] = (counts[`${client}, ${save}: ${outcome}`] ?? 0) + 1;
+          const key = `${client}, ${save}: ${outcome}`;
+          counts[key] = (counts[key] ?? 0) + 1;
         }
       };
-      await Promise.all(SAVES.map(lane));
-    });
-    await Promise.all(lanes);
+      const users = await Promise.all(Array.from({ length: Math.min(rounds, USERS_MAX) }, () => connect(id)));
+      await Promise.all(users.flatMap((download) => queues.map((queue) => work(download, queue))));
+    };
+    await Promise.all(Object.entries(clients).map(useClient));
     const seen = Object.keys(counts).toSorted();
     if (rounds > 1) console.log(seen.map((key) => `${key} ${counts[key]}`).join("\n"));
     expect(seen.filter((key) => !/: (?:whole|error)$/.test(key))).toEqual([]);
     for (const client of Object.keys(clients))
       expect(seen).toContainEqual(expect.stringMatching(`^${client}, .*: whole$`));
-  }, 1_500_000);
+  });
 
   it("a folder has the files of one save, and its log as far as it is", async () => {
     const go = join(makeFolder(), "go");
@@ -146,7 +150,7 @@ function makeFolder(): string {
 
 async function byPage(id: number): Promise<Download> {
   const page = await open(`job/${id}?tab=files`);
-  page.setDefaultTimeout(PATIENT.timeout);
+  page.setDefaultTimeout(3 * PATIENT.timeout);
   /** A page has one keyboard focus. */
   let presses = Promise.resolve();
   return async (path) => {
