@@ -37,6 +37,7 @@ interface Stroke {
 /** A zoom ends at this share of all x, well before the precision of numbers does. */
 const ZOOM_SHARE_MIN = 1e-7;
 const TURNS_MAX = 200;
+const LOGARITHMIC = { distr: 3 } as const;
 
 /** The canvas of a chart. uPlot gets only the points that the pixels in view can show. */
 export class Plot extends Component<Props> {
@@ -153,8 +154,10 @@ export class Plot extends Component<Props> {
       axes: axisOptions(() => this.props, paint),
       scales: {
         x: { time: isTime, range: isBars ? aroundBars : () => [...(this.props.zoom ?? this.#whole)] },
-        // oxlint-disable-next-line typescript/no-unsafe-enum-assignment -- uPlot's enum exists only in its types.
-        y: { distr: scale === "log" ? 3 : 1, range: (_, least, most) => yRange(this.props, least, most) },
+        y: {
+          ...(scale === "log" && LOGARITHMIC),
+          range: (_, least, most) => yRange(this.props, least, most),
+        },
       },
       hooks: {
         setCursor: [({ data, cursor }) => this.props.onCursor(data[0][cursor.idx ?? -1] ?? null)],
