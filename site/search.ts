@@ -5,6 +5,14 @@ import { CONTENTS, sourceOf, REPOSITORY } from "./pages.ts";
 
 // VitePress sends the functions of `miniSearch` to the browser as text, so each must be self-contained.
 
+/** VitePress passes all of these to MiniSearch, though its type does not name `fields`. */
+const indexOptions = {
+  fields: ["title", "titles", "text", "about"],
+  extractField,
+  tokenize: splitText,
+  processTerm: stem,
+};
+
 /** The search's index has one entry for each section, with its tables and code. The browser searches it. */
 export const searchOptions: DefaultTheme.LocalSearchOptions = {
   detailedView: true,
@@ -17,12 +25,7 @@ export const searchOptions: DefaultTheme.LocalSearchOptions = {
     return html.replaceAll(/<span class="lang">[^<]*/g, "<span>");
   },
   miniSearch: {
-    options: {
-      fields: ["title", "titles", "text", "about"],
-      extractField,
-      tokenize: splitText,
-      processTerm: stem,
-    },
+    options: indexOptions,
     searchOptions: {
       tokenize: splitQuery,
       boost: { title: 2.5, titles: 1.2, text: 1, about: 2 },
@@ -74,7 +77,7 @@ function splitQuery(query: string): string[] {
     [/\b(?:pending|stuck|not starting|won't start)\b/gi, "waits queued"],
     [/\b(?:kill|abort|scancel)\b/gi, "cancel"],
     [/\b(?:offline|unreachable|dead|died)\b/gi, "lost"],
-    [/\b(?:teammates?|colleagues?|person|people|accounts?)\b/gi, "user"],
+    [/\b(?:teammates?|colleagues?|pe(?:rson|ople)|accounts?)\b/gi, "user"],
     [/\b(?:spend\w*|bill\w*|budget)\b/gi, "cost usage"],
     [/\b(?:shut ?down|scale down|scale up)\b/gi, "autoscaling"],
     [/\bback up\b/gi, "backup"],

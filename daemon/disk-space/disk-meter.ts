@@ -34,14 +34,14 @@ export class DiskMeter {
   readonly #scratch: string;
   #newest: (Measurement & { readonly atMs: number }) | null = null;
   #running: Promise<void> | null = null;
-  #restsUntilMs = 0;
+  #backoffUntilMs = 0;
 
   constructor(scratch: string) {
     this.#scratch = scratch;
   }
 
   async read(): Promise<DiskContents> {
-    if (performance.now() >= this.#restsUntilMs)
+    if (performance.now() >= this.#backoffUntilMs)
       this.#running ??= this.#renew().finally(() => (this.#running = null));
     if (this.#running !== null) await Promise.race([this.#running, sleep(WAIT_MS, null, { ref: false })]);
     const { bavail, bsize } = await statfs(this.#scratch);
@@ -56,7 +56,7 @@ export class DiskMeter {
     this.#newest = { ...(await measureScratch(this.#scratch)), atMs };
     const tookMs = performance.now() - atMs;
     // Only a walk that an answer cannot wait for is a burden.
-    if (tookMs > WAIT_MS) this.#restsUntilMs = performance.now() + REST_PER_WORK * tookMs;
+    if (tookMs > WAIT_MS) this.#backoffUntilMs = performance.now() + REST_PER_WORK * tookMs;
   }
 }
 
