@@ -172,8 +172,8 @@ async function readSource(
   left: Readonly<Record<(typeof STREAMS)[number], number>>,
 ): Promise<void> {
   const version = `${outcome} ${saves.join()}`;
-  const isResting = performance.now() < (source.failure?.atMs ?? -Infinity) + RETRY_AFTER_MS;
-  if (outcome !== "" && (source.version === version || isResting)) return;
+  const isBackingOff = performance.now() < (source.failure?.atMs ?? -Infinity) + RETRY_AFTER_MS;
+  if (outcome !== "" && (source.version === version || isBackingOff)) return;
   try {
     const reads = STREAMS.map((stream) =>
       source.streams[stream].readOn(saves, left[stream], outcome === "succeeded"),

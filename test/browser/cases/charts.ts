@@ -169,9 +169,9 @@ function chart(page: Page, title: string): Locator {
 }
 
 /** The left end of a line across the middle of the plot, and its length. */
-async function plotArea(figure: Locator): Promise<{ x: number; y: number; width: number }> {
-  await figure.scrollIntoViewIfNeeded();
-  const { x = 0, y = 0, width = 0, height = 0 } = (await figure.locator(".u-over").boundingBox()) ?? {};
+async function plotArea(card: Locator): Promise<{ x: number; y: number; width: number }> {
+  await card.scrollIntoViewIfNeeded();
+  const { x = 0, y = 0, width = 0, height = 0 } = (await card.locator(".u-over").boundingBox()) ?? {};
   return { x, y: y + height / 2, width };
 }
 
@@ -183,11 +183,11 @@ interface Canvas {
 
 /** The shares of the canvas's columns and rows that have the first line's blue, or the red of NaN. */
 function inked(
-  figure: Locator,
+  card: Locator,
   ink: "line" | "shade",
   leftShare = 1,
 ): Promise<{ width: number; height: number }> {
-  return figure.locator("canvas").evaluate(
+  return card.locator("canvas").evaluate(
     (canvas: Canvas, wish) => {
       const width = Math.round(canvas.width * wish.leftShare);
       const { data } = canvas.getContext("2d").getImageData(0, 0, width, canvas.height);
