@@ -2938,7 +2938,7 @@ interface NodeDisk__Output {
    */
   'freeBytes'?: (number);
   /**
-   * Why the figures are old or incomplete; empty if they are not.
+   * Why the sizes are old or incomplete; empty if they are not.
    */
   'note': (string);
   '_freeBytes'?: "freeBytes";

@@ -12,7 +12,7 @@ export interface NodeDisk {
    */
   'freeBytes'?: (number | string | Long);
   /**
-   * Why the figures are old or incomplete; empty if they are not.
+   * Why the sizes are old or incomplete; empty if they are not.
    */
   'note'?: (string);
   '_freeBytes'?: "freeBytes";
@@ -27,7 +27,7 @@ export interface NodeDisk__Output {
    */
   'freeBytes'?: (number);
   /**
-   * Why the figures are old or incomplete; empty if they are not.
+   * Why the sizes are old or incomplete; empty if they are not.
    */
   'note': (string);
   '_freeBytes'?: "freeBytes";
