@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { cli, column, firstRow, mesh, open, PATIENT, task } from "../site.ts";
+import { cli, column, mesh, open, PATIENT, task } from "../site.ts";
 
 export function storageCases(): void {
   it("Storage shows a job's results, scratch and log, as mesh storage does", async () => {
@@ -20,7 +20,14 @@ export function storageCases(): void {
 
     const page = await open("storage");
     await expect
-      .poll(() => firstRow(page, "Job"), PATIENT)
+      .poll(
+        () =>
+          page
+            .locator("tr", { hasText: `${id} fills` })
+            .locator("td")
+            .allTextContents(),
+        PATIENT,
+      )
       .toEqual([
         `${id} fills`,
         printed()?.[2],
@@ -30,8 +37,9 @@ export function storageCases(): void {
     expect(await column(page, "Kind")).toEqual(expect.arrayContaining(["results", "scratch", "logs"]));
     expect(await column(page, "Free")).toEqual([expect.stringMatching(/B$/), expect.stringMatching(/B$/)]);
 
-    await page.locator('td[data-title="Node"] a').first().click();
-    await expect.poll(() => column(page, "Node"), PATIENT).toHaveLength(1);
+    const node = (await mesh.client.job(id)).attempts[0]?.parts[0]?.node ?? expect.unreachable();
+    await page.getByRole("link", { name: node, exact: true }).click();
+    await expect.poll(() => column(page, "Node"), PATIENT).toEqual([node]);
     await page.getByRole("link", { name: `${id} fills` }).click();
     await page.getByRole("heading", { name: "fills" }).waitFor();
     await mesh.client.cancel(id);
