@@ -1,5 +1,5 @@
 import type { ApplyResult, ClearNodes, MoveGang } from "../../model/command.ts";
-import type { DrainNodes, ResumeNodes } from "../../model/node/drain-command.ts";
+import { DRAINER, type DrainNodes, type ResumeNodes } from "../../model/node/drain-command.ts";
 import type { PoolPlan } from "../../model/pool/pool-plan.ts";
 import type { NodeId, PoolId } from "../../model/ids.ts";
 import { isLive, type JobRecord } from "../../model/job/job.ts";
@@ -95,7 +95,9 @@ function whyAway(state: State, job: JobRecord, at: number): string | null {
 
 /** A new deadline for a drained node may come without a reason. It then keeps the earlier reason. */
 function drainOf(before: Drain | null, { at, by, reason, deadline, scope }: DrainNodes): Drain {
-  const drain = { since: at, by, reason, ...before, deadline, ...(scope && { scope }) };
+  // An operator's drain replaces the mesh's own, which would end with the cloud's notice.
+  const earlier = scope !== undefined && before?.by === DRAINER ? null : before;
+  const drain = { since: at, by, reason, ...earlier, deadline, ...(scope && { scope }) };
   return reason === "" ? drain : { ...drain, by, reason };
 }
 

@@ -37,10 +37,10 @@ export interface NodeCalls {
   nodes(): Promise<readonly Node__Output[]>;
   /** Lets the nodes take no new jobs from now on: all of the nodes, or none. Returns the changed nodes. */
   drain(nodes: readonly string[], options?: DrainOptions): Promise<readonly Node__Output[]>;
-  /** Lets drained nodes take jobs again. */
+  /** Lets drained nodes take jobs again. `onRemark` hears of a pool that is still drained. */
   resume(
     nodes: readonly string[],
-    options?: { readonly requestId?: string },
+    options?: { readonly requestId?: string; readonly onRemark?: (remark: string) => void },
   ): Promise<readonly Node__Output[]>;
   /**
    * Reserves the nodes for some users: all of the nodes, or none. Returns the changed nodes. Rejects if a node is
@@ -84,7 +84,7 @@ export interface NodeCalls {
 }
 
 export function nodeCalls(connection: Connection): NodeCalls {
-  const nodesOf = async <Name extends `${"drain" | "resume" | "release" | "clear"}Nodes`>(
+  const nodesOf = async <Name extends `${"drain" | "release" | "clear"}Nodes`>(
     name: Name,
     request: RequestOf<ApiClient[Name]>,
   ): Promise<readonly Node__Output[]> => (await connection.unary(name, request)).nodes;
@@ -103,9 +103,10 @@ export function nodeCalls(connection: Connection): NodeCalls {
       const request = { requestId, nodes: [...nodes], reason, deadlineAfterMs };
       return nodesOf("drainNodes", request);
     },
-    resume(nodes, { requestId = randomUUID() } = {}) {
-      const request = { requestId, nodes: [...nodes] };
-      return nodesOf("resumeNodes", request);
+    async resume(nodes, { onRemark, requestId = randomUUID() } = {}) {
+      const reply = await connection.unary("resumeNodes", { requestId, nodes: [...nodes] });
+      for (const remark of reply.remarks) onRemark?.(remark);
+      return reply.nodes;
     },
     async reserve(nodes, { forWhom, fromMs = 0, untilMs, reason = "", onRemark, ...options }) {
       const { requestId = randomUUID() } = options;

@@ -37,7 +37,7 @@ export function addDrainCommands(group: Command, bind: Bind): void {
     .argument("<names...>", "the nodes");
   bind(resume, (cli, options, names) =>
     withMesh(cli, options, async (mesh) => {
-      const nodes = await mesh.resume(names);
+      const nodes = await mesh.resume(names, { onRemark: (text) => note(cli, visible(text)) });
       await present(cli, options, { nodes }, () =>
         nodes
           .map(({ name, state }) => visible(`${name} accepts jobs again, and is ${state}`) + "\n")

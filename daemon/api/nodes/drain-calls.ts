@@ -2,7 +2,7 @@ import { status } from "@grpc/grpc-js";
 import { unknownName } from "../../../jobfile/nearest-name.ts";
 import { isFrozen } from "../../../migration/frozen.ts";
 import { DRAINER, type DrainNodes } from "../../../model/node/drain-command.ts";
-import { nodeId, poolId, type NodeId } from "../../../model/ids.ts";
+import { nodeId, poolId, type NodeId, type PoolId } from "../../../model/ids.ts";
 import type { ClearNodesRequest__Output } from "../../../proto/gen/gpumesh/v1/ClearNodesRequest.ts";
 import type { DrainNodesRequest__Output } from "../../../proto/gen/gpumesh/v1/DrainNodesRequest.ts";
 import type { ListNodesReply } from "../../../proto/gen/gpumesh/v1/ListNodesReply.ts";
@@ -14,7 +14,7 @@ import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, freshStore, resultOf } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { consensusOf } from "./mesh-calls.ts";
-import { findPoolDrain, type PoolDrain } from "./pool-drain.ts";
+import { findPoolDrain, type DrainedNode, type PoolDrain } from "./pool-drain.ts";
 import { presentNode } from "./present-mesh.ts";
 
 const NODES_MAX = 1_000;
@@ -33,7 +33,7 @@ export async function drainNodes(
   if (deadlineAfterMs < 0 || deadlineAfterMs > DEADLINE_AFTER_MAX_MS)
     throw invalid(`deadline_after_ms is ${deadlineAfterMs} ms; it must be 0 to 30 days`);
   const store = await freshStore(context);
-  const { nodes, drainedAlone, ...pool } = nodesMeant(store, request);
+  const { nodes, drainedAlone, drainedWithPool: _, ...pool } = nodesMeant(store, request);
   // The drain for a cloud's notice ends with the notice, so it cannot stand for the pool's.
   const kept = drainedAlone.filter(({ drain }) => drain.by !== DRAINER);
   const { mesh } = store.view();
@@ -46,9 +46,7 @@ export async function drainNodes(
   );
   return {
     nodes: asTheyAre(context, store, nodes),
-    remarks: kept.map(
-      (node) => `${describeOwnDrain(node)}; to move its jobs: gpumesh node drain ${node.id} --move`,
-    ),
+    remarks: describeKept(kept, (names) => `to move the jobs: gpumesh node drain ${names} --move`),
   };
 }
 
@@ -59,15 +57,17 @@ export async function resumeNodes(
   const { requestId } = request;
   checkRequestId(requestId);
   const store = await freshStore(context);
-  const { nodes, drainedAlone, ...pool } = nodesMeant(store, request);
+  const { nodes, drainedAlone, drainedWithPool, ...pool } = nodesMeant(store, request);
+  const remarks =
+    request.pool === ""
+      ? describeDrainedPools(store, nodes)
+      : [
+          ...describeKept(drainedAlone, (names) => `to end it: gpumesh node resume ${names}`),
+          ...describeDoubt(drainedWithPool),
+        ];
   const asked = { requestId, nodes: exclude(nodes, drainedAlone), ...pool };
   await resultOf(store.propose({ kind: "resumeNodes", at: context.now(), ...asked }));
-  return {
-    nodes: asTheyAre(context, store, nodes),
-    remarks: drainedAlone.map(
-      (node) => `${describeOwnDrain(node)}; to end it: gpumesh node resume ${node.id}`,
-    ),
-  };
+  return { nodes: asTheyAre(context, store, nodes), remarks };
 }
 
 export async function clearNodes(
@@ -89,17 +89,51 @@ export async function clearNodes(
   return { nodes: asTheyAre(context, store, nodes) };
 }
 
-interface Target extends Pick<DrainNodes, "nodes" | "pool"> {
-  /** Those of a pool's nodes that have their own drain. */
-  readonly drainedAlone: PoolDrain["drainedAlone"];
-}
+type Target = Pick<DrainNodes, "nodes" | "pool"> & Pick<PoolDrain, "drainedAlone" | "drainedWithPool">;
 
-function exclude(nodes: readonly NodeId[], kept: Target["drainedAlone"]): readonly NodeId[] {
+function exclude(nodes: readonly NodeId[], kept: readonly DrainedNode[]): readonly NodeId[] {
   return [...new Set(nodes).difference(new Set(kept.map(({ id }) => id)))];
 }
 
-function describeOwnDrain({ id, drain: { by, reason } }: Target["drainedAlone"][number]): string {
-  return `${id} keeps its own drain (by ${by}${reason === "" ? "" : `: ${reason}`})`;
+function describeOrigin({ drain: { by, reason } }: DrainedNode): string {
+  return `(by ${by}${reason === "" ? "" : `: ${reason}`})`;
+}
+
+/** Nodes with the same drain share a remark, so that one command reaches all of them. */
+function describeKept(kept: readonly DrainedNode[], advise: (names: string) => string): string[] {
+  return [...Map.groupBy(kept, describeOrigin)].map(([origin, nodes]) => {
+    const ids = nodes.map(({ id }) => id);
+    const keep = ids.length === 1 ? "keeps its" : "keep their";
+    return `${ids.join(", ")} ${keep} own drain ${origin}; ${advise(ids.join(" "))}`;
+  });
+}
+
+/** Without a scope, a pool's drain that reached one node looks like that node's own. */
+function describeDoubt([node, ...others]: readonly DrainedNode[]): string[] {
+  if (node === undefined || others.length > 0 || node.drain.scope !== undefined) return [];
+  return [
+    `the drain of ${node.id} ${describeOrigin(node)} has ended too; if it was the node's own: gpumesh node drain ${node.id}`,
+  ];
+}
+
+/** Names the pools whose drain goes on after a resume of these nodes. */
+function describeDrainedPools(store: Store, resumed: readonly NodeId[]): string[] {
+  const { nodes, cloud } = store.view();
+  return [...Map.groupBy(resumed, (id) => nodes.get(id)?.facts?.pool)].flatMap(([pool, ids]) => {
+    if (pool === undefined) return [];
+    const goesOn =
+      cloud.plans.get(pool)?.drained !== undefined ||
+      readPoolDrain(store, pool).drainedWithPool.some(({ id }) => !ids.includes(id));
+    return goesOn
+      ? `pool ${pool} is still drained, but jobs can now start on ${ids.join(", ")}; to undo that: gpumesh pool drain ${pool}`
+      : [];
+  });
+}
+
+function readPoolDrain(store: Store, pool: PoolId): PoolDrain {
+  const { nodes, cloud, mesh } = store.view();
+  const all = [...nodes.values()].filter(({ facts }) => facts?.pool === pool);
+  return findPoolDrain(all, cloud.plans.get(pool), mesh);
 }
 
 /** The nodes of a request that names them, or their pool. */
@@ -107,13 +141,13 @@ function nodesMeant(
   store: Store,
   request: { readonly nodes: readonly string[]; readonly pool: string },
 ): Target {
-  if (request.pool === "") return { nodes: knownNodes(store, request.nodes), drainedAlone: [] };
+  if (request.pool === "")
+    return { nodes: knownNodes(store, request.nodes), drainedAlone: [], drainedWithPool: [] };
   if (request.nodes.length > 0) throw invalid("give nodes or a pool, not both");
   const { nodes, cloud } = store.view();
   const pool = poolId(request.pool);
-  const all = [...nodes.values()].filter(({ facts }) => facts?.pool === pool);
-  const { members, drainedAlone } = findPoolDrain(all, cloud.plans.get(pool));
-  const target = { nodes: members.map(({ id }) => id), drainedAlone };
+  const { members, drainedAlone, drainedWithPool } = readPoolDrain(store, pool);
+  const target = { nodes: members.map(({ id }) => id), drainedAlone, drainedWithPool };
   if (cloud.plans.has(pool)) return { ...target, pool };
   if (members.length > 0) return target;
   const pools = [...nodes.values()].flatMap(({ facts }) => facts?.pool ?? []);

@@ -4,6 +4,7 @@ import { FORMAT } from "../../../model/format.ts";
 import { nodeId } from "../../../model/ids.ts";
 import type { ListNodesReply } from "../../../proto/gen/gpumesh/v1/ListNodesReply.ts";
 import type { State } from "../../../state/state.ts";
+import { drainFor } from "../../leader/evictions.ts";
 import { hashSecret } from "../../security/join-token.ts";
 import type { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import type { ApiContext } from "../api-context.ts";
@@ -45,9 +46,7 @@ async function isPoolDrained(): Promise<boolean | undefined> {
 
 describe.each([
   ["in this format", FORMAT, FORMAT, FORMAT],
-  ["during an upgrade", 9, 9, 9],
   ["if the node was drained before the upgrade", 9, FORMAT, FORMAT],
-  ["if both were drained before the upgrade", 9, 9, FORMAT],
 ])("%s", (_, atNodeDrain, atPoolDrain, atResume) => {
   it("a pool's drain and resume leave a node's own drain alone, and say so", async () => {
     setFormat(atNodeDrain);
@@ -80,7 +79,7 @@ it("a node that is drained during its pool's drain stays drained", async () => {
 it("a pool whose nodes all have their own drain has none to end", async () => {
   await drain({ nodes: ["one", "two"], pool: "" }, "bad riser");
   await drain(POOL, "");
-  expect((await resume(POOL)).remarks).toHaveLength(2);
+  expect((await resume(POOL)).remarks).toEqual([expect.stringMatching(/gpumesh node resume one two$/)]);
 });
 
 it("a pool resumes its other nodes after one was resumed alone", async () => {
@@ -94,4 +93,53 @@ it("a cloud's notice that brings the deadline forward leaves the drain the pool'
   const notice = { requestId: "eviction", nodes: [nodeId("one")], by: "ann", reason: "", deadline: NOW + 30 };
   await propose(store, { kind: "drainNodes", at: NOW, ...notice });
   expect((await resume(POOL)).nodes).toMatchObject([{ drain: null }, { drain: null }]);
+});
+
+describe("drains of format 9", () => {
+  beforeEach(() => setFormat(9));
+  const KEPT = { drain: expect.objectContaining({ by: "ann" }) as object };
+
+  it.each([9, FORMAT])("a pool's drain ends in format %i, also after a second one", async (format) => {
+    await drain(POOL, "power cut");
+    await drain(POOL, "", 1);
+    setFormat(format);
+    expect(await resume(POOL)).toMatchObject({ nodes: [{ drain: null }, { drain: null }], remarks: [] });
+  });
+
+  it("during the upgrade, a pool's drain that reached one node ends, with a remark", async () => {
+    await drain(ONE, "bad riser");
+    await drain(POOL, "power cut");
+    expect(await resume(POOL)).toMatchObject({
+      nodes: [KEPT, { drain: null }],
+      remarks: [expect.stringMatching(/^one keeps/), expect.stringMatching(/two .*power cut.* has ended/)],
+    });
+  });
+
+  it("nodes that were drained one by one stay drained after the upgrade", async () => {
+    await drain(ONE, "bad riser");
+    await drain({ nodes: ["two"], pool: "" }, "fan");
+    setFormat(FORMAT);
+    await drain(POOL, "power cut");
+    expect((await resume(POOL)).nodes).toMatchObject([KEPT, { drain: { reason: "fan" } }]);
+  });
+
+  it("a node that got its own reason during its pool's drain stays drained", async () => {
+    await drain(POOL, "power cut");
+    await drain(ONE, "bad riser");
+    expect((await resume(POOL)).nodes?.[0]).toMatchObject(KEPT);
+  });
+});
+
+it("a node's resume says that its pool is still drained", async () => {
+  await drain(POOL, "");
+  expect((await resume(ONE)).remarks).toEqual([expect.stringMatching(/^pool default is still drained/)]);
+  expect((await resume({ nodes: ["two"], pool: "" })).remarks).toEqual([]);
+});
+
+it.each([POOL, ONE])("a drain of %j without a reason outlasts a cloud's notice", async (target) => {
+  const notice = { requestId: "eviction", nodes: [nodeId("one")], by: "gpumesh", reason: "its reboot" };
+  await propose(store, { kind: "drainNodes", at: NOW, deadline: NOW + 30, ...notice });
+  await drain(target, "");
+  const view = store.view();
+  expect([...view.nodes.values()].map((node) => drainFor(view, node, NOW + 99))).toEqual([null, null]);
 });

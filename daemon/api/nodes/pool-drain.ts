@@ -1,6 +1,8 @@
-import { guessPoolDrainTime } from "../../../migration/drain-scope.ts";
+import { guessDrainedWithPool } from "../../../migration/drain-scope.ts";
+import { isFrozen } from "../../../migration/frozen.ts";
 import type { Drain, NodeRecord } from "../../../model/node/node.ts";
 import type { PoolPlan } from "../../../model/pool/pool-plan.ts";
+import type { StateView } from "../../../state/state-view.ts";
 
 /** The drains in a pool, by their origin. */
 export interface PoolDrain {
@@ -9,20 +11,30 @@ export interface PoolDrain {
   /** The nodes that a drain or a resume of the pool can change. */
   readonly members: readonly NodeRecord[];
   /** The members whose drain is not the pool's. */
-  readonly drainedAlone: readonly (NodeRecord & { readonly drain: Drain })[];
+  readonly drainedAlone: readonly DrainedNode[];
+  readonly drainedWithPool: readonly DrainedNode[];
 }
 
+export type DrainedNode = NodeRecord & { readonly drain: Drain };
+
 /** @param nodes all nodes of the pool */
-export function findPoolDrain(nodes: readonly NodeRecord[], plan: PoolPlan | undefined): PoolDrain {
+export function findPoolDrain(
+  nodes: readonly NodeRecord[],
+  plan: PoolPlan | undefined,
+  mesh: StateView["mesh"],
+): PoolDrain {
   const members = nodes.filter(({ leaving, leftBehindAt }) => !leaving && leftBehindAt === null);
   const drained = members.flatMap((node) => (node.drain === null ? [] : { ...node, drain: node.drain }));
-  const since = guessPoolDrainTime(members, plan);
-  const drainedAlone = drained.filter(({ drain }) =>
-    drain.scope === undefined ? drain.since !== since : drain.scope === "node",
+  const guessed = new Set(
+    guessDrainedWithPool(members, plan, mesh !== null && isFrozen(mesh)).map(({ id }) => id),
+  );
+  const { drainedAlone = [], drainedWithPool = [] } = Object.groupBy(drained, ({ id, drain }) =>
+    drain.scope === "pool" || guessed.has(id) ? "drainedWithPool" : "drainedAlone",
   );
   return {
-    isDrained: plan?.drained !== undefined || drainedAlone.length < drained.length,
+    isDrained: plan?.drained !== undefined || drainedWithPool.length > 0,
     members,
     drainedAlone,
+    drainedWithPool,
   };
 }

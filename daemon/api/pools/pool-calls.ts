@@ -56,7 +56,7 @@ export async function listPools(
           volumes: (settings?.volumes ?? []).map(({ path }) => path),
           variables: [...listPoolVariables(mesh, name)],
           expandsSecrets: mesh !== null && !isFrozen(mesh),
-          drained: findPoolDrain(own, cloud.plans.get(name)).isDrained,
+          drained: findPoolDrain(own, cloud.plans.get(name), mesh).isDrained,
           order: orderOf(mesh, name),
           ...(settings?.rules && {
             defaultsJson: JSON.stringify(settings.rules.defaults),

@@ -8,7 +8,7 @@ const REASON = "its cluster has fewer nodes now";
 /**
  * Empties the machines that a cluster with a smaller target has too many, as its `nodeDeallocationOption` says. The mesh
  * deletes a machine once it is empty. Machines that an earlier call emptied, and that are still there, take jobs again if
- * the target has risen.
+ * the target has risen, unless their pool is drained.
  */
 export async function freeSurplus(
   { context, store, requestId, holder }: AuthorizedRequest,
@@ -21,7 +21,8 @@ export async function freeSurplus(
   );
   const names = machines.map(({ name }) => name);
   const freed = names.filter((name) => view.nodes.get(name)?.drain?.reason === REASON);
-  if (freed.length > 0) {
+  const isDrained = pool !== undefined && view.cloud.plans.get(pool)?.drained !== undefined;
+  if (freed.length > 0 && !isDrained) {
     const again = { at: context.now(), requestId: `${requestId}-resume`, nodes: freed };
     await resultOf(store.propose({ kind: "resumeNodes", ...again }));
   }
