@@ -83,9 +83,9 @@ it("drained nodes take no jobs, and a reserved node is not free", async () => {
   await expectPage(`node/${reserved}`, `${reserved} reserved`, /reserved until .* for admin/);
   const [pools, nodes] = await Promise.all([cli("pool", "list"), cli("node", "list")]);
   expect(pools).toMatch(/^default +3 +1 /m);
-  expect(nodes).toMatch(new RegExp(`^${empty} +drained .* bad riser$`, "m"));
+  expect(nodes).toMatch(new RegExp(`^${empty} +draining .* bad riser$`, "m"));
   expect(nodes).toMatch(new RegExp(`^${follower} +draining .* its jobs are requeued at `, "m"));
-  expect(nodes).toMatch(new RegExp(`^${reserved} +reserved .* reserved until \\S+ for admin$`, "m"));
+  expect(nodes).toMatch(new RegExp(`^${reserved} +idle .* reserved until \\S+ for admin$`, "m"));
 
   await mesh.client.resume([empty]);
   await expectPage(`node/${empty}`, `${empty} idle`, /takes jobs.*drained by admin: bad riser/s);
@@ -103,7 +103,7 @@ it("a lost voter has unknown GPUs and a paused job, and no further voter may fai
   );
   expect(await page.locator('td[data-title="Health"]').allTextContents()).toEqual(["unknown", "unknown"]);
   const shown = await cli("node", "show", follower);
-  expect(shown).toMatch(new RegExp(`^${train} +train +paused `, "m"));
+  expect(shown).toMatch(new RegExp(`^${train} +train +running `, "m"));
   expect(shown.match(/^\d .*A100.* unknown/gm)).toHaveLength(2);
   expect(shown).toMatch(/: no heartbeat since [\dT:-]+Z\n/);
   await expectPage("jobs", /train\s+paused\s/);

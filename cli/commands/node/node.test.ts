@@ -3,6 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { DrainNodesRequest__Output } from "../../../proto/gen/gpumesh/v1/DrainNodesRequest.ts";
 import { TestBench, type Ran } from "../../cli.fixture.ts";
 import { failure, gpu, node } from "../../client/test-mesh.fixture.ts";
+import { nodeTable } from "./node.ts";
 
 const bench = new TestBench();
 beforeEach(() => bench.begin());
@@ -24,15 +25,15 @@ const share = {
 };
 const drain = { sinceMs: NOON, by: "ada", reason: "new fan", deadlineMs: 0, waitingJobs: [] };
 
-it("gpumesh node list has the daemon's words for a state, or else the state itself", async () => {
+it("gpumesh node list has the daemon's words for a state on a terminal, and the state itself in a pipe", async () => {
   const nodes = [
     node({ state: "idle", displayState: "reserved", displayReason: "reserved for bob" }),
     node({ name: "b", state: "draining", reason: "drained by ada" }),
   ];
   await bench.serve({ ListNodes: (_, reply) => reply(null, { nodes }) });
-  expect((await gpumesh("node", "list")).stdout).toMatch(
-    /^a +reserved .* reserved for bob\nb +draining .* drained by ada\n/m,
-  );
+  expect((await gpumesh("node", "list")).stdout).toMatch(/^a +idle /m);
+  expect((await gpumesh("node", "show", "a")).stdout).toMatch(/^node a is idle/);
+  expect(nodeTable(nodes, 200)).toMatch(/^a +reserved .* reserved for bob\nb +draining .* drained by ada\n/m);
 });
 
 describe("gpumesh node show", () => {

@@ -43,7 +43,9 @@ export function addNodeCommands(program: Command, bind: Bind): void {
       }
       // A node that does not answer is described without it.
       const leftovers = await mesh.leftovers(node.name).catch(() => null);
-      await present(cli, options, { ...node, leftovers }, () => describeNode(node, leftovers));
+      await present(cli, options, { ...node, leftovers }, (width) =>
+        describeNode(adaptStates(node, width), leftovers),
+      );
       return EXIT.ok;
     }),
   );
@@ -62,8 +64,19 @@ const TITLES = ["NAME", "STATE", "GPUS", "SLOTS", "MEMORY", "POOL", "ADDRESS", "
 
 /** A narrow terminal gets fewer columns; `node show` has them all. */
 export function nodeTable(nodes: readonly Node[], width: number): string {
-  const [titles = [], ...rows] = fitted([TITLES, ...nodes.map(row)], ["ADDRESS", "VERSION"], width);
+  const [titles = [], ...rows] = fitted(
+    [TITLES, ...nodes.map((node) => row(adaptStates(node, width)))],
+    ["ADDRESS", "VERSION"],
+    width,
+  );
   return table(titles, rows, width);
+}
+
+/** Scripts read piped output, which has no width, so it keeps the states that the API has always had. */
+function adaptStates(node: Node, width: number): Node {
+  if (width < Infinity) return node;
+  const shares = node.shares.map((share) => ({ ...share, displayState: share.state }));
+  return { ...node, displayState: node.state, shares };
 }
 
 function row(node: Node): readonly string[] {
