@@ -3,6 +3,12 @@ import { h, type ComponentChild } from "preact";
 /** Each tab keeps the token until it is closed. */
 const KEY = "gpumesh-token";
 
+/**
+ * Names the browser's last log-out, in `localStorage`. A tab notes it beside its token, because a discarded or closed tab
+ * hears no message, and gets its `sessionStorage` back.
+ */
+const LOG_OUT_KEY = "gpumesh-log-out";
+
 /** Reaches the other tabs of this browser that show the same daemon. */
 const otherTabs = new BroadcastChannel(KEY);
 type TabMessage = "ask" | "logOut" | { readonly token: string };
@@ -14,7 +20,7 @@ type TabMessage = "ask" | "logOut" | { readonly token: string };
  */
 export function shareLogIn(isLoggedIn: () => boolean, given: () => void): void {
   otherTabs.addEventListener("message", ({ data }: MessageEvent<TabMessage>) => {
-    const token = sessionStorage.getItem(KEY);
+    const token = readToken();
     if (data === "logOut") logOut();
     else if (data === "ask") {
       if (token !== null && isLoggedIn()) tell({ token });
@@ -23,11 +29,21 @@ export function shareLogIn(isLoggedIn: () => boolean, given: () => void): void {
       given();
     }
   });
-  if (sessionStorage.getItem(KEY) === null) tell("ask");
+  if (readToken() === null) tell("ask");
 }
 
 function tell(message: TabMessage): void {
   otherTabs.postMessage(message);
+}
+
+/** Null also if the browser has logged out since this tab got its token. */
+function readToken(): string | null {
+  if ((sessionStorage.getItem(LOG_OUT_KEY) ?? "") !== readLastLogOut()) sessionStorage.removeItem(KEY);
+  return sessionStorage.getItem(KEY);
+}
+
+function readLastLogOut(): string {
+  return localStorage.getItem(LOG_OUT_KEY) ?? "";
 }
 
 function logOut(): void {
@@ -37,11 +53,12 @@ function logOut(): void {
 
 /** The header with which the page calls a daemon's HTTPS port; none before somebody has given a token. */
 export function authorization(): Readonly<Record<string, string>> {
-  const token = sessionStorage.getItem(KEY);
+  const token = readToken();
   return token === null ? {} : { authorization: `Bearer ${token}` };
 }
 
 export function keepToken(token: string): void {
+  sessionStorage.setItem(LOG_OUT_KEY, readLastLogOut());
   sessionStorage.setItem(KEY, token);
 }
 
@@ -83,8 +100,9 @@ export function logInView(refusal: string, given: () => void): ComponentChild {
 
 export function logOutButton(): ComponentChild {
   const onClick = (): void => {
+    localStorage.setItem(LOG_OUT_KEY, crypto.randomUUID());
     tell("logOut");
     logOut();
   };
-  return sessionStorage.getItem(KEY) !== null && h("button", { onClick }, "Log out");
+  return readToken() !== null && h("button", { onClick }, "Log out");
 }
