@@ -50,9 +50,13 @@ export function actionButton(
 }
 
 let isBusy = false;
-/** The ids of the requests that may have had their effect without a reply: of this press, and of the one before. */
-let unanswered = new Map<string, string>();
-let unansweredBefore = new Map<string, string>();
+/**
+ * The ids of the requests that may have had their effect without a reply. They last until a later press changes the mesh:
+ * after a Release, a Hold is a new request.
+ */
+const unanswered = new Map<string, { readonly requestId: string; readonly press: number }>();
+let presses = 0;
+let lastAnsweredPress = 0;
 
 /**
  * Every button that changes the mesh is one of these. While one is at work, all are disabled. The second click of a double
@@ -65,7 +69,8 @@ export function changeButton(title: string, act: () => Promise<void>, done: () =
     if (isBusy || clicks > 1) return;
     isBusy = true;
     redraw();
-    [unansweredBefore, unanswered] = [unanswered, new Map<string, string>()];
+    presses++;
+    for (const [key, sent] of unanswered) if (sent.press < lastAnsweredPress) unanswered.delete(key);
     try {
       await act();
     } catch (error) {
@@ -81,14 +86,18 @@ export function changeButton(title: string, act: () => Promise<void>, done: () =
 
 const UNCERTAIN_CODES = new Set(["unavailable", "unknown", "deadline_exceeded"]);
 
-/** Makes a call that takes a request id. If no reply comes, the next press repeats the id, so the mesh acts only once. */
+/** Makes a call that takes a request id. If no reply comes, a retry repeats the id, so the mesh acts only once. */
 export async function send<Reply>(name: string, request: object): Promise<Reply> {
   const key = JSON.stringify([name, request]);
-  const requestId = unansweredBefore.get(key) ?? crypto.randomUUID();
+  const requestId = unanswered.get(key)?.requestId ?? crypto.randomUUID();
+  unanswered.delete(key);
   try {
-    return await call<Reply>(name, { ...request, requestId });
+    const reply = await call<Reply>(name, { ...request, requestId });
+    lastAnsweredPress = presses;
+    return reply;
   } catch (error) {
-    if (!(error instanceof Refusal) || UNCERTAIN_CODES.has(error.code)) unanswered.set(key, requestId);
+    if (!(error instanceof Refusal) || UNCERTAIN_CODES.has(error.code))
+      unanswered.set(key, { requestId, press: presses });
     throw error;
   }
 }

@@ -16,16 +16,24 @@ const DEADLINES = {
   "Requeue them in 24 hours": 24 * HOUR_MS,
 };
 
+const KEEP = "keep";
+
 interface Target {
   readonly name: string;
   readonly request: { readonly nodes: readonly string[] } | { readonly pool: string };
   readonly isDrained: boolean;
+  /** Unix ms; 0 for none. */
+  readonly deadlineMs: number;
   readonly effect: string;
 }
 
 export function nodeDrainButtons({ name, drain }: Node, changed: () => void): ComponentChild {
   const effect = "The node takes no new jobs until you resume it.";
-  return buttons({ name, request: { nodes: [name] }, isDrained: drain !== null, effect }, changed);
+  const deadlineMs = drain?.deadlineMs ?? 0;
+  return buttons(
+    { name, request: { nodes: [name] }, isDrained: drain !== null, deadlineMs, effect },
+    changed,
+  );
 }
 
 export function poolDrainButtons(pool: Pool, nodes: readonly Node[], changed: () => void): ComponentChild {
@@ -33,15 +41,25 @@ export function poolDrainButtons(pool: Pool, nodes: readonly Node[], changed: ()
   const isDrained = pool.drained ?? (nodes.length > 0 && nodes.every(({ drain }) => drain !== null));
   const machines = pool.plan ? " Its idle machines are deleted, and it gets no new ones." : "";
   const effect = `The pool takes no new jobs until you resume it.${machines}`;
-  return buttons({ name: `pool ${pool.name}`, request: { pool: pool.name }, isDrained, effect }, changed);
+  // The pool's deadline is that of most of its drained nodes; the others have their own.
+  const deadlines = isDrained ? nodes.flatMap(({ drain }) => drain?.deadlineMs ?? []) : [];
+  const [[deadlineMs] = [0]] = [...Map.groupBy(deadlines, (ms) => ms)].toSorted(
+    ([, a], [, b]) => b.length - a.length,
+  );
+  const request = { pool: pool.name };
+  return buttons({ name: `pool ${pool.name}`, request, isDrained, deadlineMs, effect }, changed);
 }
 
-function buttons({ name, request, isDrained, effect }: Target, changed: () => void): ComponentChild {
+function buttons(
+  { name, request, isDrained, deadlineMs, effect }: Target,
+  changed: () => void,
+): ComponentChild {
   const shared = {
     needs: "operator",
     answered: ({ remarks }: Reply) => remarks.length > 0 && alert(remarks.join("\n")),
   } as const;
-  const options = Object.entries(DEADLINES).map(([title, value]) => h("option", { value }, title));
+  const choices = { ...(deadlineMs > 0 && { "Keep the deadline": KEEP }), ...DEADLINES };
+  const options = Object.entries(choices).map(([title, value]) => h("option", { value }, title));
   return h(
     "div",
     { class: "job-tools" },
@@ -52,7 +70,11 @@ function buttons({ name, request, isDrained, effect }: Target, changed: () => vo
         heading: `Drain ${name}`,
         title: `Drain ${name}`,
         call: "DrainNodes",
-        request: ({ reason = "", deadline }) => ({ ...request, reason, deadlineAfterMs: Number(deadline) }),
+        request: ({ reason = "", deadline }) => ({
+          ...request,
+          reason,
+          deadlineAfterMs: deadline === KEEP ? Math.max(1, deadlineMs - Date.now()) : Number(deadline),
+        }),
       },
       [
         h("div", null, effect),

@@ -13,7 +13,7 @@ import { table, type Column } from "./table.ts";
 
 type NodePage = Pick<ListNodesReply, "nodes" | "cursor">;
 
-const STATES = ["all", "busy", "idle", "draining", "unhealthy", "lost"] as const;
+const STATES = ["all", "busy", "idle", "reserved", "draining", "drained", "unhealthy", "lost"] as const;
 
 const PAGE_ROWS = 200;
 
@@ -50,7 +50,9 @@ export class NodesPage {
       const reply = await call<NodePage>("ListNodes", { cursor, ...(state !== "all" && { state }) });
       return { ...reply, nodes: [...byName(reply.nodes)] };
     }
-    const found = (await this.#search.find(query)).filter((node) => ["all", node.state].includes(state));
+    const found = (await this.#search.find(query)).filter((node) =>
+      ["all", node.state, node.displayState].includes(state),
+    );
     const end = cursor + PAGE_ROWS;
     return { nodes: sorted(found, sort).slice(cursor, end), cursor: end < found.length ? end : 0 };
   }

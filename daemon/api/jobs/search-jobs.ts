@@ -9,6 +9,8 @@ import { describePreempted } from "../../../scheduler/explain/preempted.ts";
 import { describeSize } from "../../../scheduler/explain/penalty.ts";
 import { describeUnsavedWork, listActive } from "../../../scheduler/explain/unsaved-work.ts";
 import { defined } from "../../../model/defined.ts";
+import { contains } from "../../../model/index-set.ts";
+import { memberId } from "../../../model/job/job-array.ts";
 import { summarizeCommand } from "../../../model/job/describe-command.ts";
 import { isTerminal } from "../../../model/job/job.ts";
 import { seenBy, type Principal } from "../../../model/users/principal.ts";
@@ -135,15 +137,26 @@ function matcher(view: StateView, search: Search, user: Principal): (entry: Entr
     const text = words.length === 0 ? "" : searchedText(entry);
     const isGrouped = search.arrayId === 0 && kind === "job" && spec && groupOf(spec) !== undefined;
     return (
-      (!isGrouped || words.some((word) => word === String(id) || singlesOutTrial(view, entry, word))) &&
+      (!isGrouped ||
+        words.some((word) => isNumberOf(view, entry, word) || singlesOutTrial(view, entry, word))) &&
       (search.kind === "" || search.kind === kind) &&
       (search.user === "" || search.user === submittedBy) &&
-      words.every((word) => word === String(id) || text.includes(word)) &&
+      words.every((word) => isNumberOf(view, entry, word) || text.includes(word)) &&
       passes(submittedBy, name, spec) &&
       isRecent(view, entry, search.filter?.sinceMs ?? 0) &&
       isSeen(spec?.workspace ?? workspaceOfJob(view, id))
     );
   };
+}
+
+/** Such as `24`, or `24_7` for a task. An array stands for those of its tasks that have no record yet. */
+function isNumberOf(view: StateView, { kind, record, spec }: Entry, word: string): boolean {
+  if (word === String(record.id)) return true;
+  if (kind === "job")
+    return spec?.member !== undefined && word === `${spec.member.array}_${spec.member.index}`;
+  if (kind !== "array" || !word.startsWith(`${record.id}_`)) return false;
+  const index = Number(/^\d+_(\d+)$/.exec(word)?.[1] ?? -1);
+  return contains(record.indexes, index) && !view.jobs.has(memberId(record.id, index));
 }
 
 /** The word is in a trial's name, and would find neither its sweep nor a job by number. */

@@ -6,6 +6,7 @@ import { defined } from "../../../model/defined.ts";
 import type { ApiContext } from "../api-context.ts";
 import { freshStore, storeOf } from "../api-context.ts";
 import type { Consensus } from "./present-mesh.ts";
+import { findDisplayState } from "./display-state.ts";
 import { presentMesh, presentNode } from "./present-mesh.ts";
 import { Visibility } from "../../../state/visibility.ts";
 import { conditionOf } from "../../../model/node/node-condition.ts";
@@ -33,9 +34,12 @@ export async function listNodes(
         (pool === "" || facts?.pool === pool) &&
         visibility.showsNode(id),
     )
-    .filter(
-      (node) => state === "" || conditionOf(node, view.allocationsOf(node.id).length > 0).state === state,
-    );
+    .filter((node) => {
+      if (state === "") return true;
+      const holdsJobs = view.allocationsOf(node.id).length > 0;
+      const condition = conditionOf(node, holdsJobs);
+      return state === condition.state || state === findDisplayState(condition, node, holdsJobs);
+    });
   const nodes = left.toSorted((a, b) => a.number - b.number).slice(0, NODES_LISTED_MAX);
   return {
     nodes: nodes.map((node) => presentNode(view, node, consensus, visibility)),
