@@ -65,3 +65,11 @@ it("does not promise that a job can do without the cancelled one's files, which 
   on.submit(afterOk(train));
   expect(describeDoomed(on.state, train, false)).toContain("if it needs no files of job 1: gpumesh");
 });
+
+it("names a whole chain, but no job that the caller may not see", () => {
+  const on = cluster();
+  const first = on.submit();
+  on.submit(afterOk(on.submit(afterOk(first))));
+  expect(describeDoomed(on.state, first, false)).toMatch(/^jobs 2, 3 need/);
+  expect(describeDoomed(on.state, first, false, () => false)).toMatch(/^\D+ other workspaces \D+$/);
+});

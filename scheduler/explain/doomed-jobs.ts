@@ -8,6 +8,7 @@ import { NEW_JOB } from "../../model/job/rerun-line.ts";
 import { shellWord } from "../../model/text/shell-word.ts";
 import type { StateView } from "../../state/state-view.ts";
 import { endOf } from "../../state/dependencies.ts";
+import { workspaceOfJob } from "../admission/workspaces.ts";
 
 const NAMED_MAX = 5;
 
@@ -15,13 +16,44 @@ const NAMED_MAX = 5;
  * Names the waiting jobs and arrays that a cancel of this job cancels too; undefined for none.
  *
  * @param isReplaced a new job takes the place of this one; `NEW_JOB` stands for its number
+ * @param isSeen the jobs of other workspaces are not named
  */
-export function describeDoomed(view: StateView, id: JobId, isReplaced: boolean): string | undefined {
+export function describeDoomed(
+  view: StateView,
+  id: JobId,
+  isReplaced: boolean,
+  isSeen: (workspace: string | undefined) => boolean = () => true,
+): string | undefined {
+  const all = findDependents(view, id);
+  const isInDoomedArray = (other: JobId): boolean =>
+    given(view.job(other)?.spec.member, ({ array }) => all.has(array)) === true;
+  // The loop also visits the jobs that it adds.
+  for (const other of all)
+    if (!isInDoomedArray(other)) for (const next of findDependents(view, other)) all.add(next);
+  const doomed = [...all].filter((other) => !isInDoomedArray(other)).toSorted((a, b) => a - b);
+  if (doomed.length === 0) return undefined;
+  const named = doomed.filter((other) => isSeen(workspaceOfJob(view, other))).slice(0, NAMED_MAX);
+  const [first] = named;
+  if (first === undefined) return "jobs that need its success in other workspaces will be cancelled too";
+  const names = named.map((other) => nameJob(view, other));
+  const more = doomed.length > named.length ? ` and ${doomed.length - named.length} more` : "";
+  const subject = doomed.length === 1 ? `job ${names[0]} needs` : `jobs ${names.join(", ")}${more} need`;
+  const fate = `${subject} its success, and will be cancelled too`;
+  const settings = listSettings(view, first, id, isReplaced);
+  if (settings.length === 0) return fate;
+  const options = settings.map((setting) => `--set ${shellWord(setting)}`).join(" ");
+  // The inputs of a job that runs in place are stored as a plain dependency.
+  const when = isReplaced ? "after the new job" : `anyway, if it needs no files of job ${nameJob(view, id)}`;
+  return `${fate}; to run job ${names[0]} ${when}: gpumesh job rerun ${names[0]} ${options}`;
+}
+
+/** The waiting jobs and arrays that need the success of this job itself. */
+function findDependents(view: StateView, id: JobId): Set<JobId> {
   const { member } = view.job(id)?.spec ?? {};
   const tasks = [...indexesOf(view.array(id)?.indexes ?? [])].map((index) => memberId(id, index));
   const ending = new Set([id, member?.array ?? id, ...tasks.filter((task) => endOf(view, task) === "open")]);
   const dependents = new Set([...ending].flatMap((one) => [...view.dependentsOf(one)]));
-  const all = new Set(
+  return new Set(
     [...dependents].flatMap((other) =>
       listWaits(view, other).flatMap(({ rule, job, indexes = [] }) => {
         if (!ending.has(job)) return [];
@@ -33,21 +65,6 @@ export function describeDoomed(view: StateView, id: JobId, isReplaced: boolean):
       }),
     ),
   );
-  const doomed = [...all]
-    .filter((other) => !given(view.job(other)?.spec.member, ({ array }) => all.has(array)))
-    .toSorted((a, b) => a - b);
-  const [first] = doomed;
-  if (first === undefined) return undefined;
-  const names = doomed.slice(0, NAMED_MAX).map((other) => nameJob(view, other));
-  const more = doomed.length > NAMED_MAX ? ` and ${doomed.length - NAMED_MAX} more` : "";
-  const subject = doomed.length === 1 ? `job ${names[0]} needs` : `jobs ${names.join(", ")}${more} need`;
-  const fate = `${subject} its success, and will be cancelled too`;
-  const settings = listSettings(view, first, id, isReplaced);
-  if (settings.length === 0) return fate;
-  const options = settings.map((setting) => `--set ${shellWord(setting)}`).join(" ");
-  // The inputs of a job that runs in place are stored as a plain dependency.
-  const when = isReplaced ? "after the new job" : `anyway, if it needs no files of job ${nameJob(view, id)}`;
-  return `${fate}; to run job ${names[0]} ${when}: gpumesh job rerun ${names[0]} ${options}`;
 }
 
 function listWaits(view: StateView, id: JobId): readonly Wait[] {

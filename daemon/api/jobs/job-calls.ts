@@ -74,7 +74,10 @@ export async function cancelJob(
     );
   const { remark } = remarkOnLoss(store.view(), user, job, command.at);
   const reply = defined({
-    remark: joinWarnings(remark, describeDoomed(store.view(), job, request.isReplaced === true)),
+    remark: joinWarnings(
+      remark,
+      describeDoomed(store.view(), job, request.isReplaced === true, seenBy(user)),
+    ),
   });
   const { now, onlyQueued } = request;
   await resultOf(store.propose({ ...command, ...(now && { now }), ...(onlyQueued && { onlyQueued }) }));
@@ -82,9 +85,13 @@ export async function cancelJob(
   return { ...reply, ...defined({ tooLate: late?.text }) };
 }
 
-export async function planCancel(context: ApiContext, request: GetJobRequest__Output): Promise<CancelPlan> {
+export async function planCancel(
+  context: ApiContext,
+  request: GetJobRequest__Output,
+  user: Principal,
+): Promise<CancelPlan> {
   const view = (await freshStore(context)).view();
-  return defined({ remark: describeDoomed(view, jobId(request.jobId), false) });
+  return defined({ remark: describeDoomed(view, jobId(request.jobId), false, seenBy(user)) });
 }
 
 async function cancelSweep(

@@ -190,7 +190,7 @@ export async function stopSweep(
   const [view, id] = [storeOf(context).view(), jobId(request.sweepId)];
   const remark = joinWarnings(
     remarkOnLoss(view, by, id, context.now()).remark,
-    describeDoomed(view, id, false),
+    describeDoomed(view, id, false, seenBy(by)),
   );
   return { ...(await change(context, request, "stopSweep", by)), ...(remark !== undefined && { remark }) };
 }
