@@ -8,7 +8,6 @@ import { NEW_JOB } from "../../model/job/rerun-line.ts";
 import { shellWord } from "../../model/text/shell-word.ts";
 import type { StateView } from "../../state/state-view.ts";
 import { endOf } from "../../state/dependencies.ts";
-import { workspaceOfJob } from "../admission/workspaces.ts";
 
 const NAMED_MAX = 5;
 
@@ -32,7 +31,9 @@ export function describeDoomed(
     if (!isInDoomedArray(other)) for (const next of findDependents(view, other)) all.add(next);
   const doomed = [...all].filter((other) => !isInDoomedArray(other)).toSorted((a, b) => a - b);
   if (doomed.length === 0) return undefined;
-  const named = doomed.filter((other) => isSeen(workspaceOfJob(view, other))).slice(0, NAMED_MAX);
+  const named = doomed
+    .filter((other) => isSeen((view.job(other) ?? view.array(other))?.spec.workspace))
+    .slice(0, NAMED_MAX);
   const [first] = named;
   if (first === undefined) return "jobs that need its success in other workspaces will be cancelled too";
   const names = named.map((other) => nameJob(view, other));

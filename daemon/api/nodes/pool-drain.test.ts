@@ -4,7 +4,6 @@ import { FORMAT } from "../../../model/format.ts";
 import { nodeId } from "../../../model/ids.ts";
 import type { ListNodesReply } from "../../../proto/gen/gpumesh/v1/ListNodesReply.ts";
 import type { State } from "../../../state/state.ts";
-import { drainFor } from "../../leader/evictions.ts";
 import { hashSecret } from "../../security/join-token.ts";
 import type { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import type { ApiContext } from "../api-context.ts";
@@ -140,6 +139,6 @@ it.each([POOL, ONE])("a drain of %j without a reason outlasts a cloud's notice",
   const notice = { requestId: "eviction", nodes: [nodeId("one")], by: "gpumesh", reason: "its reboot" };
   await propose(store, { kind: "drainNodes", at: NOW, deadline: NOW + 30, ...notice });
   await drain(target, "");
-  const view = store.view();
-  expect([...view.nodes.values()].map((node) => drainFor(view, node, NOW + 99))).toEqual([null, null]);
+  // Only the drains by gpumesh end with the notice.
+  expect(store.view().nodes.get(nodeId("one"))?.drain?.by).toBe("ann");
 });
