@@ -20,6 +20,11 @@ export function hasVersion(found: FileVersion, version: string): boolean {
   return version === "" || (wanted !== null && isSameVersion(wanted, found));
 }
 
+/** Whether the file was listed while the job wrote it. Only its node's daemon waits for a whole version. */
+export function isUnsettled(version: string | undefined): boolean {
+  return version === SAVING || version === "";
+}
+
 /** As the API has it. */
 export function formatVersion({ size, changedAtMs }: FileVersion): string {
   return `${size}@${Math.floor(changedAtMs)}`;

@@ -19,7 +19,7 @@ export interface JobFile {
   readonly mode?: number;
   /** Identifies the part of the checkpoint that has it, so that all files of a list are read from the same checkpoint. */
   readonly checkpoint?: string;
-  /** Only of a file that may still change. It is `saving` while a save of the file is not over. */
+  /** Only of a file that may still change. It is `saving` while a save in the checkpoint directory is not over, and empty if any whole version will do. */
   readonly version?: string;
 }
 

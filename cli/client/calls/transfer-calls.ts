@@ -1,7 +1,7 @@
 import type { PutTreeOutput__Output } from "../../../proto/gen/gpumesh/v1/PutTreeOutput.ts";
 import { downloadFiles } from "../../../transfer/download-files.ts";
 import { Interrupted, resuming, toFault } from "../../../transfer/faults.ts";
-import { SAVING } from "../../../transfer/file-version.ts";
+import { isUnsettled } from "../../../transfer/file-version.ts";
 import type { TreeFile } from "../../../transfer/listed-file.ts";
 import { describeTooMany, storedPath, TREE_FILES_MAX } from "../../../transfer/manifest.ts";
 import { TransferStream, type Grant } from "../../../transfer/stream.ts";
@@ -103,7 +103,7 @@ export async function downloadJobFiles<D extends JobDownload>(
   // A transfer would give the gap of a log as zeros.
   const mayHaveGap = ({ file }: D): boolean =>
     checkpoint === "" && isLogFile(file.path) && file.size > WHOLE_LOG_BYTES_MAX;
-  const isRelayed = (one: D): boolean => mayHaveGap(one) || one.file.version === SAVING;
+  const isRelayed = (one: D): boolean => mayHaveGap(one) || isUnsettled(one.file.version);
   if (downloads.every(isRelayed)) return downloads;
   const left = new Set(
     downloads

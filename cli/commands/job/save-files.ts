@@ -9,7 +9,7 @@ import { errorMessage, hasErrorCode } from "../../../runtime/errors.ts";
 import { resolveConflicts } from "../../../transfer/arrange-results.ts";
 import { loadBlake3 } from "../../../transfer/digest.ts";
 import { keepIntactStart, stampFile } from "../../../transfer/download-files.ts";
-import { parseVersion, SAVING } from "../../../transfer/file-version.ts";
+import { formatVersion, isUnsettled, parseVersion } from "../../../transfer/file-version.ts";
 import { ApiError } from "../../client/api-error.ts";
 import type { JobFile, Mesh } from "../../client/client.ts";
 import { note, type Cli } from "../../cli.ts";
@@ -290,7 +290,8 @@ async function fetchRelayed(fetching: Fetching, one: Draft): Promise<string | nu
   const { file, jobId = id, path, to: draft } = one;
   const earlier = look(draft);
   const offset = earlier?.size ?? 0;
-  const version = isSingle && offset === 0 ? "" : (file.version ?? "");
+  const begun = file.version === "" ? formatVersion(file) : file.version;
+  const version = (offset > 0 ? begun : isSingle ? "" : file.version) ?? "";
   // Nodes prove a version of each file that may change, except of the job's logs, and except in release 0.8.0.
   const isProven = file.version !== undefined;
   let [bytes, arrived] = [offset, file];
@@ -315,7 +316,7 @@ async function fetchRelayed(fetching: Fetching, one: Draft): Promise<string | nu
     }
   }
   // A complete draft may be read-only already.
-  if (earlier?.size !== file.size || file.version === SAVING)
+  if (earlier?.size !== file.size || isUnsettled(file.version))
     await pipeline(Readable.from(pieces()), createWriteStream(draft, { flags: "a" }));
   if (refusal !== undefined) {
     const hasChanged = refusal.code === "ABORTED";

@@ -11,39 +11,49 @@ import { readScript } from "../part/hooks/run-script.ts";
  * never copies, exports or deletes it.
  */
 
-/** Prints the inode of the regular file $2, if it lies in the folder $1 and can be read. */
-const IDENTIFY_FILE = `root=$(realpath -e -- "$1") && real=$(realpath -e -- "$2") && [ "\${real#"$root"/}" != "$real" ] &&
+/** Sets `root` to the real path of the folder $1. Unless $2 is empty, no link may lead there: it could leave a container's mounts. */
+const RESOLVE_ROOT = `root=$(realpath -e -- "$1") && { [ -z "$2" ] || [ "$root" = "$1" ]; }`;
+/** Prints the inode of the regular file $3, if it lies in that folder and can be read. */
+const IDENTIFY_FILE = `${RESOLVE_ROOT} && real=$(realpath -e -- "$3") && [ "\${real#"$root"/}" != "$real" ] &&
   [ -f "$real" ] && exec <"$real" && [ "$(readlink /proc/self/fd/0)" = "$real" ] && stat -L -c %d:%i /proc/self/fd/0`;
 
-/** The directory under the name that it would have in an uploaded copy; null unless this node serves one. */
-export async function findInPlaceCheckpoint(
+export interface InPlaceCheckpoint extends WrittenFolder {
+  readonly isInContainer: boolean;
+}
+
+/** The directory under the name that it would have in an uploaded copy; null unless this node serves one. It may not exist. */
+export function findInPlaceCheckpoint(
   { partIndex, spec }: AssignedEntry,
-  { inPlace, checkpoint, user }: { inPlace: string; checkpoint: string | null; user: string | undefined },
-): Promise<WrittenFolder | null> {
+  { inPlace, checkpoint }: { inPlace: string; checkpoint: string | null },
+): InPlaceCheckpoint | null {
   // All nodes see the same directory.
   if (inPlace === "" || checkpoint === null || partIndex > 0) return null;
-  if ((await files.look(checkpoint)) === null) return null;
-  // A link could lead out of a container's mounts.
-  if (spec.container !== undefined) {
-    const { output } = await readScript('realpath -e -- "$1"', [checkpoint], user);
-    if (output !== `${checkpoint}\n`) return null;
-  }
   const isBelow = isWithin(checkpoint, inPlace);
   return {
     name: isBelow ? join(CODE_FOLDER_NAME, relative(inPlace, checkpoint)) : "checkpoint",
     path: checkpoint,
+    isInContainer: spec.container !== undefined,
   };
+}
+
+async function runInFolder(folder: InPlaceCheckpoint, script: string, user: string | undefined, path = "") {
+  // Throws for a file system that hangs, which would hold up the script.
+  await files.mustAnswer(folder.path);
+  return readScript(script, [folder.path, folder.isInContainer ? "strict" : "", path], user);
+}
+
+/** Whether the job's user finds a directory there. */
+export async function isReachable(folder: InPlaceCheckpoint, user: string | undefined): Promise<boolean> {
+  return (await runInFolder(folder, `${RESOLVE_ROOT} && [ -d "$root" ]`, user)).fault === null;
 }
 
 /** Null unless the job's user can open this very file, and no link leads out of the folder to it. */
 export async function openAsUser(
-  folder: string,
+  folder: InPlaceCheckpoint,
   path: string,
   user: string | undefined,
 ): Promise<OpenFile | null> {
-  // Throws for a file system that hangs, which would hold up the script.
-  await files.mustAnswer(folder);
-  const { output, fault } = await readScript(IDENTIFY_FILE, [folder, path], user);
+  const { output, fault } = await runInFolder(folder, IDENTIFY_FILE, user, path);
   if (fault !== null) return null;
   const file = await files.open(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
   // Node rounds an inode of more than 53 bits.

@@ -54,7 +54,9 @@ export class JobFilesService {
   }
 
   async *read(request: ReadJobFileRequest__Output, signal: AbortSignal): AsyncGenerator<FilePiece, void> {
-    yield* readJobFile(this.#places, this.#part(request), request, signal);
+    const part = this.#part(request);
+    const neighbors = { parts: () => this.#agent.parts(), endedAtMs: this.#agent.endedAtMs(part.name) };
+    yield* readJobFile(this.#places, part, neighbors, request, signal);
   }
 
   #part({ jobId: job, attempt }: { readonly jobId: number; readonly attempt: number }): PartRunner {

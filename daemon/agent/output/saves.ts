@@ -1,3 +1,4 @@
+import { constants } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { storedPath } from "../../../transfer/manifest.ts";
 import { BYPRODUCT, mayBeSave, TABLE, WEIGHTS } from "../../../transfer/save-names.ts";
@@ -20,22 +21,40 @@ const LOOK_GAP_MS_MAX = 150;
 const COPY_BYTES_MAX = 64_000_000;
 const ALL_COPIES_BYTES_MAX = 256_000_000;
 const SAMPLE_BYTES = 4_096;
+/** Programs write these in one go, and often with each step. */
+const DOCUMENT = /\.(?:json|ya?ml)$/;
 
 let copiedBytes = 0;
 
-/** Whether the name is that of a log, a table, a sample or a status file, which a job may write from its start to its end. */
-export function isWrittenThroughout(path: string): boolean {
-  return !mayBeSave(path) || TABLE.test(path) || BYPRODUCT.test(path);
+/** A job writes a `log` from its start to its end. A `plain` file is whole once it is closed. A `save` may be reopened. */
+export type FileKind = "log" | "plain" | "save";
+
+export function classifyFile(path: string, isInCheckpoint: boolean): FileKind {
+  if (!mayBeSave(path) || TABLE.test(path) || path.endsWith(".lock")) return "log";
+  const isSave = WEIGHTS.test(path) || (isInCheckpoint && !BYPRODUCT.test(path) && !DOCUMENT.test(path));
+  return isSave ? "save" : "plain";
 }
 
-export function isSave(path: string, isInCheckpoint: boolean): boolean {
-  return isInCheckpoint ? !isWrittenThroughout(path) : WEIGHTS.test(path);
+export interface WriteAccess {
+  readonly appends: boolean;
+  /** Without the device. Absent before Linux 5.14. */
+  readonly inode: number | undefined;
 }
 
-/** Tells whether these processes have a file open for writing. It takes the end of a path, because a job has its own mounts. */
-export function findWriters(pids: readonly number[]): (below: string) => boolean {
+/** Tells how these processes have a file open for writing. It takes the end of a path, because a job has its own mounts. */
+export function findWriters(pids: readonly number[]): (below: string) => readonly WriteAccess[] {
   const open = pids.flatMap(listWritable);
-  return (below) => open.some(({ path }) => path.endsWith(storedPath(`/${below}`)));
+  return (below) =>
+    open.filter(({ path }) => path.endsWith(storedPath(`/${below}`))).map(({ fdinfo }) => toAccess(fdinfo));
+}
+
+function toAccess(fdinfo: string): WriteAccess {
+  const [, flags = "0"] = /^flags:\s*(\d+)/m.exec(fdinfo) ?? [];
+  const [, inode] = /^ino:\s*(\d+)/m.exec(fdinfo) ?? [];
+  return {
+    appends: (Number.parseInt(flags, 8) & constants.O_APPEND) !== 0,
+    inode: inode === undefined ? undefined : Number(inode),
+  };
 }
 
 /** Whether a save that has changed a file at this time may still go on. A time far ahead is not by this node's clock. */
@@ -43,13 +62,14 @@ export function isRecent(changedAtMs: number, sinceMs = Date.now()): boolean {
   return changedAtMs > sinceMs - QUIET_MS && changedAtMs < Date.now() + QUIET_MS;
 }
 
-/** One of a job's files that `isSave`. */
+/** One of a job's files that is no log. */
 export interface SavedFile {
+  readonly mayBeReopened: boolean;
   /** Opens the file that has its name now. */
   readonly open: () => Promise<OpenFile>;
   /** The same without opening it; null if there is none. */
   readonly look: () => Promise<FileFacts | null>;
-  readonly isOpenForWriting: () => boolean;
+  readonly isOpenForWriting: (facts: FileFacts) => boolean;
   /** Throws if the caller does not want this version. */
   readonly check: (facts: FileFacts) => void;
 }
@@ -61,7 +81,7 @@ export interface WholeSave extends AsyncDisposable {
 
 /**
  * Waits for a version that the job has finished. It has closed that file, and has then left it alone for `QUIET_MS`, or has
- * begun its next save. Returns null if there is none in time.
+ * begun its next save. A plain file that was never seen open needs neither. Returns null if there is none in time.
  */
 export async function awaitWholeSave(
   saved: SavedFile,
@@ -69,14 +89,18 @@ export async function awaitWholeSave(
   waitMs = SAVE_WAIT_MS_MAX,
 ): Promise<WholeSave | null> {
   const until = performance.now() + waitMs;
+  let seenOpenAtMs = -Infinity;
   for (; performance.now() < until; await sleep(TRY_EVERY_MS, undefined, { signal })) {
     await using stack = new AsyncDisposableStack();
     const file = stack.adopt(await saved.open(), (opened) => opened.close());
     const facts = await file.facts();
     saved.check(facts);
-    if (saved.isOpenForWriting()) continue;
+    if (saved.isOpenForWriting(facts)) {
+      seenOpenAtMs = Date.now();
+      continue;
+    }
     const copy = await copyToMemory(file, facts, stack);
-    if (!(await isFinished({ saved, file, facts, copy }, until, signal))) continue;
+    if (!(await isFinished({ saved, file, facts, copy, seenOpenAtMs }, until, signal))) continue;
     const kept = stack.move();
     const whole = copy === null ? file : asFile(copy, facts);
     return { file: whole, facts, [Symbol.asyncDispose]: () => kept.disposeAsync() };
@@ -109,18 +133,21 @@ interface Candidate {
   readonly file: OpenFile;
   readonly facts: FileFacts;
   readonly copy: Buffer | null;
+  /** A kill closes a file too, and the node needs a moment to learn of it. */
+  readonly seenOpenAtMs: number;
 }
 
 /** Watches the file until it is clear whether the job had finished this version, or opens it again to go on. */
 async function isFinished(candidate: Candidate, until: number, signal: AbortSignal): Promise<boolean> {
-  const { saved, file, facts, copy } = candidate;
+  const { saved, file, facts, copy, seenOpenAtMs } = candidate;
   let lookedAt = performance.now();
   if (!isUnwritten(facts, await file.facts())) return false;
   for (; performance.now() < until; await sleep(LOOK_EVERY_MS, undefined, { signal })) {
-    const isQuiet = !isRecent(facts.changedAt);
-    if (isQuiet && saved.isOpenForWriting()) return false;
+    const isQuiet = !isRecent(seenOpenAtMs) && !(saved.mayBeReopened && isRecent(facts.changedAt));
+    if (isQuiet && saved.isOpenForWriting(facts)) return false;
     const [lookAt, named, now] = [performance.now(), await saved.look(), await file.facts()];
     if (!isUnwritten(facts, now)) {
+      if (!saved.mayBeReopened) return copy !== null;
       const isNextSave = copy !== null && (now.size < facts.size || (await differsAtBothEnds(file, copy)));
       return isNextSave && performance.now() - lookedAt < LOOK_GAP_MS_MAX;
     }

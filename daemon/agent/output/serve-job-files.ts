@@ -7,6 +7,7 @@ import type { JobFiles } from "../../../proto/gen/gpumesh/v1/JobFiles.ts";
 import type { ListJobFilesRequest__Output } from "../../../proto/gen/gpumesh/v1/ListJobFilesRequest.ts";
 import type { ReadJobFileRequest__Output } from "../../../proto/gen/gpumesh/v1/ReadJobFileRequest.ts";
 import { formatVersion, parseVersion, SAVING } from "../../../transfer/file-version.ts";
+import { QUIET_MS } from "../../../transfer/quiet-times.ts";
 import { openOutput } from "../../artifacts/logs/output-file.ts";
 import { readPieces } from "../../artifacts/logs/read-pieces.ts";
 import { findFiles, isShown, LOCKED_CONTENTS, type FoundFile } from "../../artifacts/results/find-files.ts";
@@ -16,26 +17,39 @@ import {
   isLog,
   type WrittenFolder,
 } from "../../artifacts/results/made-results.ts";
-import { readVersion, requireVersion, stillSaving, toVersion } from "../../artifacts/results/read-version.ts";
+import {
+  killedInSave,
+  readVersion,
+  requireVersion,
+  stillSaving,
+  toVersion,
+  writtenLater,
+} from "../../artifacts/results/read-version.ts";
 import { files, type OpenFile } from "../../guarded-fs/files.ts";
+import type { FileFacts } from "../../guarded-fs/local-files.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import { runScript } from "../part/hooks/run-script.ts";
 import type { PartRunner } from "../part/part-runner.ts";
-import { findInPlaceCheckpoint, openAsUser } from "./in-place-checkpoint.ts";
-import { writtenFolders, type JobPlaces } from "./job-files.ts";
 import {
-  awaitWholeSave,
-  findWriters,
-  isRecent,
-  isSave,
-  isWrittenThroughout,
-  SAVE_WAIT_MS_MAX,
-} from "./saves.ts";
+  findInPlaceCheckpoint,
+  isReachable,
+  openAsUser,
+  type InPlaceCheckpoint,
+} from "./in-place-checkpoint.ts";
+import { writtenFolders, type JobPlaces } from "./job-files.ts";
+import { awaitWholeSave, classifyFile, findWriters, isRecent, SAVE_WAIT_MS_MAX } from "./saves.ts";
 
 /** Each listing walks the job's folders. */
 const LIST_EVERY_MS = 500;
 
-type Writer = Pick<PartRunner, "entry" | "checkpointLocation" | "pids">;
+type Writer = Pick<PartRunner, "entry" | "checkpointLocation" | "pids" | "isInterrupted">;
+
+/** The node's knowledge of the others that may write into the folder of a job in place. */
+export interface Neighbors {
+  readonly parts: () => readonly Writer[];
+  /** Of the attempt that is read (Unix ms); null while it runs. */
+  readonly endedAtMs: number | null;
+}
 
 export interface ListedFiles extends JobFiles {
   files?: FoundFile[];
@@ -53,38 +67,54 @@ export async function* listJobFiles(
 ): AsyncGenerator<ListedFiles, void> {
   const written = writtenFolders(places, writer.entry);
   if (written.inPlace !== "") yield { inPlace: written.inPlace };
-  const shared = withInPlace && !writtenOnly ? await findInPlaceCheckpoint(writer.entry, written) : null;
+  const shared = withInPlace && !writtenOnly ? findInPlaceCheckpoint(writer.entry, written) : null;
   const list = (): AsyncGenerator<FoundFile[], void> => listVersions(writer, written, shared);
-  const until = performance.now() + SAVE_WAIT_MS_MAX;
-  if (awaitSave && (shared !== null || listPids(writer).length > 0))
-    while (performance.now() < until && (await hasSaving(list())))
-      await sleep(LIST_EVERY_MS, undefined, { signal });
+  if (awaitSave && (shared !== null || listPids(writer).length > 0)) await awaitQuiet(writer, list, signal);
   for await (const found of list()) yield { files: found };
 }
 
-async function hasSaving(pages: AsyncIterable<readonly FoundFile[]>): Promise<boolean> {
-  for await (const found of pages) if (found.some(({ version }) => version === SAVING)) return true;
-  return false;
+/** Waits for a while until no file is being saved. Throws if the job is killed meanwhile. */
+async function awaitQuiet(
+  writer: Writer,
+  list: () => AsyncIterable<readonly FoundFile[]>,
+  signal: AbortSignal,
+): Promise<void> {
+  const [until, wasRunning] = [performance.now() + SAVE_WAIT_MS_MAX, writer.entry.kind !== "stopped"];
+  for (let path = await findSaving(list()); path !== null && performance.now() < until;) {
+    await sleep(LIST_EVERY_MS, undefined, { signal });
+    const next = await findSaving(list());
+    if (wasRunning && writer.isInterrupted) throw killedInSave({ jobId: writer.entry.job, path });
+    path = next;
+  }
+}
+
+async function findSaving(pages: AsyncIterable<readonly FoundFile[]>): Promise<string | null> {
+  for await (const found of pages) for (const { path, version } of found) if (version === SAVING) return path;
+  return null;
 }
 
 /** @param shared the checkpoint directory of a job in place, which other nodes and later attempts write too */
 async function* listVersions(
   writer: Writer,
   written: Written,
-  shared: WrittenFolder | null,
+  shared: InPlaceCheckpoint | null,
 ): AsyncGenerator<FoundFile[], void> {
   const [pids, beganMs] = [listPids(writer), Date.now()];
-  const isOpenForWriting = findWriters(pids);
-  for (const folder of shared === null ? written.folders : [shared, ...written.folders]) {
-    if ((await files.look(folder.path)) === null) continue;
+  const listWriters = findWriters(pids);
+  // It comes last, so that a fault of its file system hides no other files.
+  for (const folder of shared === null ? written.folders : [...written.folders, shared]) {
+    const exists =
+      folder === shared ? await isReachable(shared, written.user) : (await files.look(folder.path)) !== null;
+    if (!exists) continue;
     const mayChange = folder === shared || (pids.length > 0 && !isLog(folder.name));
     const addVersion = (file: FoundFile): FoundFile => {
       if (!mayChange || file.link !== "") return file;
       const below = file.path.slice(folder.name.length + 1);
-      const isSaving =
-        isSavedFile(written, folder, below) &&
-        (isRecent(file.changedAtMs, beganMs) || isOpenForWriting(below));
-      return { ...file, version: isSaving ? SAVING : formatVersion(file) };
+      const { kind, isInCheckpoint } = classify(written, folder, below);
+      if (kind === "log" || !(isRecent(file.changedAtMs, beganMs) || listWriters(below).length > 0))
+        return { ...file, version: formatVersion(file) };
+      // Only the saves in the checkpoint directory belong together. Any other file comes in its next whole version.
+      return { ...file, version: kind === "save" && isInCheckpoint ? SAVING : "" };
     };
     for await (const found of findFiles(folder, written.user, { prefix: `${folder.name}/` }))
       yield found.filter(isShown).map(addVersion);
@@ -95,39 +125,67 @@ async function* listVersions(
 export async function* readJobFile(
   places: JobPlaces,
   writer: Writer,
+  neighbors: Neighbors,
   request: ReadJobFileRequest__Output,
   signal: AbortSignal,
 ): AsyncGenerator<FilePiece, void> {
   const { path, offset, version } = request;
   const written = writtenFolders(places, writer.entry);
-  const { folder, below, isShared, open } = await locateFile(writer.entry, written, request);
+  const { folder, below, isShared, open } = locateFile(writer.entry, written, request);
   const isAsItIs = request.tail || request.unchecked || isLog(path);
-  if (!isAsItIs && isSavedFile(written, folder, below) && (isShared || listPids(writer).length > 0)) {
-    await using save = await awaitWholeSave(
-      {
-        open,
-        look: () => files.look(join(folder.path, below)),
-        isOpenForWriting: () => findWriters(listPids(writer))(below),
-        check: (facts) => requireVersion(toVersion(facts), request),
-      },
-      signal,
-    );
+  const { kind, isInCheckpoint } = classify(written, folder, below);
+  const pids = isAsItIs || kind === "log" ? [] : listPids(writer);
+  const writers = kind === "plain" ? findWriters(pids)(below) : [];
+  const grows = kind === "log" || (writers.length > 0 && writers.every(({ appends }) => appends));
+  const check = (facts: FileFacts): void => {
+    if (isShared && isAfterEnd(facts, writer.entry, neighbors)) throw writtenLater(request);
+    const mayBeNewer =
+      offset === 0
+        ? grows || (kind === "plain" && !isInCheckpoint)
+        : grows && facts.size > (parseVersion(version)?.size ?? Infinity);
+    if (!mayBeNewer) requireVersion(toVersion(facts), request);
+  };
+  if (!isAsItIs && !grows && (isShared || pids.length > 0)) {
+    const savers = new Set<Writer>();
+    const isOpenForWriting = (facts: FileFacts): boolean => {
+      const others = isShared ? neighbors.parts().filter((part) => hasOpen(part, below, facts)) : [];
+      const found = findWriters(listPids(writer))(below).length > 0 ? [writer, ...others] : others;
+      for (const part of found) savers.add(part);
+      return found.length > 0;
+    };
+    const [beganMs, mayBeReopened] = [Date.now(), kind === "save"];
+    const look = (): Promise<FileFacts | null> => files.look(join(folder.path, below));
+    await using save = await awaitWholeSave({ mayBeReopened, open, look, isOpenForWriting, check }, signal);
     if (save === null) throw stillSaving(request);
-    return yield* readVersion(save.file, save.facts, request, false);
+    if (mayBeReopened && pids.length > 0 && isRecent(save.facts.changedAt, beganMs)) savers.add(writer);
+    if (savers.values().some((part) => part.isInterrupted)) throw killedInSave(request);
+    return yield* readVersion(save.file, save.facts, request, !mayBeReopened);
   }
   await using stack = new AsyncDisposableStack();
   const file = stack.adopt(await open(), (opened) => opened.close());
   if (isAsItIs) return yield* readPieces(file, request, offset);
   const facts = await file.facts();
-  const hasGrown = facts.size > (parseVersion(version)?.size ?? Infinity);
-  const isNewerLog = isWrittenThroughout(below) || (hasGrown && !isSavedFile(written, folder, below));
-  // Only a download that begins can take another version than the listed one.
-  if (offset > 0 || !isNewerLog) requireVersion(toVersion(facts), request);
+  check(facts);
   yield* readVersion(file, facts, request, true);
 }
 
+/** Another job's file may have the same name. */
+function hasOpen(part: Writer, below: string, facts: FileFacts): boolean {
+  const wanted = Number(facts.inode.split(":")[1]);
+  return findWriters(listPids(part))(below).some(({ inode = wanted }) => inode === wanted);
+}
+
+/** The other nodes of a gang may write after this one has ended, and a file server has its own clock. */
+function isAfterEnd(
+  { changedAt }: FileFacts,
+  { kind, attempt }: AssignedEntry,
+  { endedAtMs }: Neighbors,
+): boolean {
+  return kind === "stopped" && attempt.parts.length === 1 && changedAt > (endedAtMs ?? Infinity) + QUIET_MS;
+}
+
 /** Throws unless the path is in one of the folders that the caller may read. */
-async function locateFile(
+function locateFile(
   entry: AssignedEntry,
   written: Written,
   { path, writtenOnly }: Pick<ReadJobFileRequest__Output, "path" | "writtenOnly">,
@@ -136,16 +194,17 @@ async function locateFile(
   const has = ({ name }: WrittenFolder): boolean => path.startsWith(`${name}/`);
   const absent = (): Error => new Error(`job ${entry.job} has no file ${path} on this node`);
   const own = folders.find(has);
-  const folder = own ?? (writtenOnly ? null : await findInPlaceCheckpoint(entry, written));
+  const shared = own || writtenOnly ? null : findInPlaceCheckpoint(entry, written);
+  const folder = own ?? shared;
   if (folder === null || !has(folder)) throw absent();
   const below = path.slice(folder.name.length + 1);
   const isOfDaemon = folder.except?.some((name) => isWithin(normalize(`./${below}`), name)) === true;
   if (isOfDaemon || below.split("/").includes("..")) throw absent();
   const onDisk = join(folder.path, below);
   const open = async (): Promise<OpenFile> => {
-    const file = await (own
+    const file = await (shared === null
       ? openOutput(onDisk, owner, constants.O_RDONLY | constants.O_NOFOLLOW)
-      : openAsUser(folder.path, onDisk, user));
+      : openAsUser(shared, onDisk, user));
     if (file === null) {
       // A folder is listed only if it is locked. The job's user looks, so that nobody learns more than that user could.
       const isFolder = below === LOCKED_CONTENTS || (await runScript('[ -d "$1" ]', [onDisk], user)) === null;
@@ -164,11 +223,12 @@ async function locateFile(
       throw error;
     }
   };
-  return { folder, below, isShared: own === undefined, open };
+  return { folder, below, isShared: shared !== null, open };
 }
 
-function isSavedFile({ checkpoint }: Written, folder: WrittenFolder, below: string): boolean {
-  return isSave(below, checkpoint !== null && isWithin(join(folder.path, below), checkpoint));
+function classify({ checkpoint }: Written, folder: WrittenFolder, below: string) {
+  const isInCheckpoint = checkpoint !== null && isWithin(join(folder.path, below), checkpoint);
+  return { kind: classifyFile(below, isInCheckpoint), isInCheckpoint };
 }
 
 /** With those that write for other nodes and components, into a shared folder. */

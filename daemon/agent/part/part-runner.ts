@@ -170,6 +170,15 @@ export class PartRunner implements GpuHolder {
     return this.#ending.signal.aborted || this.#entry.kind === "stopped";
   }
 
+  /** It is being stopped before its end, or a task has not ended well. */
+  get isInterrupted(): boolean {
+    const { exits, isEnding } = this;
+    const hasFailed = exits
+      .reportable(isEnding)
+      .some(({ code, endedBy }) => code !== 0 || endedBy !== "itself");
+    return hasFailed || (isEnding && !exits.areComplete);
+  }
+
   /** `12.1` for attempt 1 of job 12. */
   get name(): string {
     return this.#handle.id;

@@ -45,7 +45,10 @@ export async function* relayFirst<Reply>(
       }
       return;
     } catch (error) {
-      const isDamaged = onRelayed !== undefined && callErrorOf(error).code === status.DATA_LOSS;
+      const { code } = callErrorOf(error);
+      // The job has changed the file, or has left it cut. A copy would hide that.
+      if (code === status.ABORTED) throw error;
+      const isDamaged = onRelayed !== undefined && code === status.DATA_LOSS;
       if ((hasBegun && !isDamaged) || signal.aborted) throw error;
       fault = isDamaged ? error : (fault ?? error);
     } finally {

@@ -1,5 +1,6 @@
 import { crc32 } from "node:zlib";
 import { status } from "@grpc/grpc-js";
+import { shellWord } from "../../../model/text/shell-word.ts";
 import type { FilePiece } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
 import { formatVersion, hasVersion, SAVING, type FileVersion } from "../../../transfer/file-version.ts";
 import type { OpenFile } from "../../guarded-fs/files.ts";
@@ -75,6 +76,20 @@ export function requireVersion(found: FileVersion, request: VersionRequest): voi
 
 function changed({ jobId, path }: VersionRequest): CallError {
   return new CallError(status.ABORTED, `job ${jobId} changed ${path} during the download: try again`);
+}
+
+export function killedInSave({ jobId, path }: Pick<VersionRequest, "jobId" | "path">): CallError {
+  return new CallError(
+    status.ABORTED,
+    `the job that was saving ${path} was stopped or has failed, so the file may be cut: fetch the newest replicated checkpoint, if there is one: gpumesh job files get ${jobId} --checkpoint`,
+  );
+}
+
+export function writtenLater({ jobId, path }: VersionRequest): CallError {
+  return new CallError(
+    status.ABORTED,
+    `${path} was written after the end of job ${jobId}: fetch it from the job that wrote it, or print it as it is: gpumesh job files cat ${jobId} ${shellWord(path)} --unchecked`,
+  );
 }
 
 export function stillSaving({ jobId, path }: VersionRequest): CallError {

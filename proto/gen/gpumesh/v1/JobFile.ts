@@ -19,7 +19,7 @@ export interface JobFile {
    */
   'mode'?: (number);
   /**
-   * Only of a file that may still change. It is `saving` while a save of the file is not over.
+   * Only of a file that may still change. It is `saving` while a save in the checkpoint directory is not over, and empty if any whole version will do.
    */
   'version'?: (string);
   '_version'?: "version";
@@ -42,7 +42,7 @@ export interface JobFile__Output {
    */
   'mode': (number);
   /**
-   * Only of a file that may still change. It is `saving` while a save of the file is not over.
+   * Only of a file that may still change. It is `saving` while a save in the checkpoint directory is not over, and empty if any whole version will do.
    */
   'version'?: (string);
   '_version'?: "version";
