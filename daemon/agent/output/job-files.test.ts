@@ -5,7 +5,7 @@ import { FORMAT } from "../../../model/format.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
 import { attemptOf, cleanUp, jobSpec } from "../testing/agent.fixture.ts";
 import { nodeWith } from "../testing/part.fixture.ts";
-import { listJobFiles } from "./serve-job-files.ts";
+import { listJobFiles, readJobFile } from "./serve-job-files.ts";
 
 afterEach(cleanUp);
 
@@ -35,4 +35,29 @@ it.each([
 it("an attempt whose volume had a $ in its name still has its logs", async () => {
   const volumes = [{ kind: "nfs", path: "data", source: "server:/$OLD" }] as const;
   expect(await list(5, ["logs/stdout.txt"], { volumes })).toEqual(["logs/stdout.txt"]);
+});
+
+it("a log that has grown resumes, and any other file only in its version", async () => {
+  const attempt = { ...(await attemptOf()), format: FORMAT };
+  const { part, context } = await nodeWith({ entry: { kind: "stopped", attempt, spec: jobSpec(1) } });
+  const resume = async (path: string): Promise<string> => {
+    mkdirSync(join(part.handle.dir, "code"), { recursive: true });
+    writeFileSync(join(part.handle.dir, path), "1\n2\n");
+    const flags = { unchecked: false, withDigests: false, writtenOnly: false, tail: false };
+    const request = {
+      jobId: 1,
+      attempt: 1,
+      node: "",
+      checkpoint: "",
+      path,
+      offset: 1,
+      version: "2@1",
+      ...flags,
+    };
+    const neighbors = { parts: () => [], endedAtMs: null };
+    const pieces = readJobFile(context, part, neighbors, request, new AbortController().signal);
+    return (await Array.fromAsync(pieces, ({ data }) => String(data))).join("");
+  };
+  expect(await resume("code/metrics.jsonl")).toBe("\n2\n");
+  await expect(resume("code/model.onnx")).rejects.toThrow("changed code/model.onnx");
 });
