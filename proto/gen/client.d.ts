@@ -3460,9 +3460,10 @@ interface NodeCalls {
   nodes(): Promise<readonly Node__Output[]>;
   /** Lets the nodes take no new jobs from now on: all of the nodes, or none. Returns the changed nodes. */
   drain(nodes: readonly string[], options?: DrainOptions): Promise<readonly Node__Output[]>;
-  /** Lets drained nodes take jobs again. */
+  /** Lets drained nodes take jobs again. `onRemark` hears of a pool that is still drained. */
   resume(nodes: readonly string[], options?: {
     readonly requestId?: string;
+    readonly onRemark?: (remark: string) => void;
   }): Promise<readonly Node__Output[]>;
   /**
    * Reserves the nodes for some users: all of the nodes, or none. Returns the changed nodes. Rejects if a node is
