@@ -41,11 +41,9 @@ export function poolDrainButtons(pool: Pool, nodes: readonly Node[], changed: ()
   const isDrained = pool.drained ?? (nodes.length > 0 && nodes.every(({ drain }) => drain !== null));
   const machines = pool.plan ? " Its idle machines are deleted, and it gets no new ones." : "";
   const effect = `The pool takes no new jobs until you resume it.${machines}`;
-  // The pool's deadline is that of most of its drained nodes; the others have their own.
-  const deadlines = isDrained ? nodes.flatMap(({ drain }) => drain?.deadlineMs ?? []) : [];
-  const [[deadlineMs] = [0]] = [...Map.groupBy(deadlines, (ms) => ms)].toSorted(
-    ([, a], [, b]) => b.length - a.length,
-  );
+  // Nodes with a drain of their own may have another deadline, which must not become the pool's.
+  const deadlines = new Set(isDrained ? nodes.flatMap(({ drain }) => drain?.deadlineMs ?? []) : []);
+  const [deadlineMs = 0] = deadlines.size === 1 ? deadlines : [];
   const request = { pool: pool.name };
   return buttons({ name: `pool ${pool.name}`, request, isDrained, deadlineMs, effect }, changed);
 }
