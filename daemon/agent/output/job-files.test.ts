@@ -58,6 +58,7 @@ it("a log that has grown resumes, and any other file only in its version", async
     const pieces = readJobFile(context, part, neighbors, request, new AbortController().signal);
     return (await Array.fromAsync(pieces, ({ data }) => String(data))).join("");
   };
-  expect(await resume("code/metrics.jsonl")).toBe("\n2\n");
+  expect(await resume("code/train.log")).toBe("\n2\n");
+  await expect(resume("code/predictions.csv")).rejects.toThrow("changed code/predictions.csv");
   await expect(resume("code/model.onnx")).rejects.toThrow("changed code/model.onnx");
 });

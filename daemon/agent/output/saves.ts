@@ -31,8 +31,12 @@ export type FileKind = "log" | "plain" | "save";
 
 export function classifyFile(path: string, isInCheckpoint: boolean): FileKind {
   if (!mayBeSave(path) || TABLE.test(path) || path.endsWith(".lock")) return "log";
-  const isSave = WEIGHTS.test(path) || (isInCheckpoint && !BYPRODUCT.test(path) && !DOCUMENT.test(path));
+  const isSave = WEIGHTS.test(path) || (isInCheckpoint && !BYPRODUCT.test(path) && !isDocument(path));
   return isSave ? "save" : "plain";
+}
+
+export function isDocument(path: string): boolean {
+  return DOCUMENT.test(path);
 }
 
 export interface WriteAccess {

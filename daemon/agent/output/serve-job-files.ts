@@ -37,10 +37,20 @@ import {
   type InPlaceCheckpoint,
 } from "./in-place-checkpoint.ts";
 import { writtenFolders, type JobPlaces } from "./job-files.ts";
-import { awaitWholeSave, classifyFile, findWriters, isRecent, SAVE_WAIT_MS_MAX } from "./saves.ts";
+import {
+  awaitWholeSave,
+  classifyFile,
+  findWriters,
+  isRecent,
+  SAVE_WAIT_MS_MAX,
+  isDocument,
+} from "./saves.ts";
+import { mayBeSave } from "../../../transfer/save-names.ts";
 
 /** Each listing walks the job's folders. */
 const LIST_EVERY_MS = 500;
+/** A document with so many versions during one wait changes with each step, and is no part of a save. */
+const VERSIONS_OF_STATUS = 3;
 
 type Writer = Pick<PartRunner, "entry" | "checkpointLocation" | "pids" | "isInterrupted">;
 
@@ -68,7 +78,10 @@ export async function* listJobFiles(
   const written = writtenFolders(places, writer.entry);
   if (written.inPlace !== "") yield { inPlace: written.inPlace };
   const shared = withInPlace && !writtenOnly ? findInPlaceCheckpoint(writer.entry, written) : null;
-  const list = (): AsyncGenerator<FoundFile[], void> => listVersions(writer, written, shared);
+  const seen = new Map<string, Set<number>>();
+  const isStatus = ({ path, changedAtMs }: FoundFile): boolean =>
+    seen.getOrInsertComputed(path, () => new Set()).add(changedAtMs).size >= VERSIONS_OF_STATUS;
+  const list = (): AsyncGenerator<FoundFile[], void> => listVersions(writer, written, shared, isStatus);
   if (awaitSave && (shared !== null || listPids(writer).length > 0)) await awaitQuiet(writer, list, signal);
   for await (const found of list()) yield { files: found };
 }
@@ -98,6 +111,7 @@ async function* listVersions(
   writer: Writer,
   written: Written,
   shared: InPlaceCheckpoint | null,
+  isStatus: (document: FoundFile) => boolean,
 ): AsyncGenerator<FoundFile[], void> {
   const [pids, beganMs] = [listPids(writer), Date.now()];
   const listWriters = findWriters(pids);
@@ -111,10 +125,14 @@ async function* listVersions(
       if (!mayChange || file.link !== "") return file;
       const below = file.path.slice(folder.name.length + 1);
       const { kind, isInCheckpoint } = classify(written, folder, below);
-      if (kind === "log" || !(isRecent(file.changedAtMs, beganMs) || listWriters(below).length > 0))
+      const isOpen = kind !== "log" && listWriters(below).length > 0;
+      if (kind === "log" || !(isOpen || isRecent(file.changedAtMs, beganMs)))
         return { ...file, version: formatVersion(file) };
-      // Only the saves in the checkpoint directory belong together. Any other file comes in its next whole version.
-      return { ...file, version: kind === "save" && isInCheckpoint ? SAVING : "" };
+      // More files of a save may follow. Any other file comes in its next whole version.
+      const isInSave = isInCheckpoint
+        ? kind === "save" || (isDocument(below) && !isStatus(file))
+        : kind === "save" && isOpen;
+      return { ...file, version: isInSave ? SAVING : "" };
     };
     for await (const found of findFiles(folder, written.user, { prefix: `${folder.name}/` }))
       yield found.filter(isShown).map(addVersion);
@@ -137,12 +155,15 @@ export async function* readJobFile(
   const pids = isAsItIs || kind === "log" ? [] : listPids(writer);
   const writers = kind === "plain" ? findWriters(pids)(below) : [];
   const grows = kind === "log" || (writers.length > 0 && writers.every(({ appends }) => appends));
+  // A table that was written anew may be longer too, and the start that the caller has cannot be compared.
+  const onlyGrows = (): boolean =>
+    grows && (!mayBeSave(below) || findWriters(listPids(writer))(below).some(({ appends }) => appends));
   const check = (facts: FileFacts): void => {
     if (isShared && isAfterEnd(facts, writer.entry, neighbors)) throw writtenLater(request);
     const mayBeNewer =
       offset === 0
         ? grows || (kind === "plain" && !isInCheckpoint)
-        : grows && facts.size > (parseVersion(version)?.size ?? Infinity);
+        : onlyGrows() && facts.size > (parseVersion(version)?.size ?? Infinity);
     if (!mayBeNewer) requireVersion(toVersion(facts), request);
   };
   if (!isAsItIs && !grows && (isShared || pids.length > 0)) {

@@ -95,6 +95,6 @@ export function writtenLater({ jobId, path }: VersionRequest): CallError {
 export function stillSaving({ jobId, path }: VersionRequest): CallError {
   return new CallError(
     status.ABORTED,
-    `job ${jobId} is still saving ${path}: try again later, or fetch its newest replicated checkpoint, if it has one: gpumesh job files get ${jobId} --checkpoint`,
+    `job ${jobId} is still saving ${path}: try again later, or fetch its newest replicated checkpoint, if it has one: gpumesh job files get ${jobId} --checkpoint; for a file that stays open: gpumesh job files cat ${jobId} ${shellWord(path)} --unchecked`,
   );
 }

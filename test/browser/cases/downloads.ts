@@ -35,7 +35,7 @@ for one in (quick, 1), (pausing, 0.4), (reopening, 0.5), (renaming, 0.4):
     threading.Thread(target=repeat, args=one).start()
 `;
 /** So many users of each client download at once, because a download may wait. */
-const USERS_MAX = 3;
+const USERS_MAX = 2;
 const REFUSAL = /changed .* during the download|is still saving/;
 
 /** Resolves to the bytes of a file of the job, or rejects with the words that its user sees. */
