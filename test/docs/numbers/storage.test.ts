@@ -108,7 +108,7 @@ itStates("docs/jobs/results.md", [smallLogs, `logs stay for ${logRetention}`]);
 
 itStates("docs/reference/results.md", [
   `copying makes no progress for ${minutes(TRY_MS_MAX)}`,
-  `waits up to ${seconds(SAVE_WAIT_MS_MAX)} for the end of a save`,
+  `waits up to ${seconds(SAVE_WAIT_MS_MAX)} until the job has closed it`,
   `left it alone for ${seconds(QUIET_MS)}`,
 ]);
 
