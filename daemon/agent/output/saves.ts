@@ -73,7 +73,7 @@ export interface SavedFile {
   readonly open: () => Promise<OpenFile>;
   /** The same without opening it; null if there is none. */
   readonly look: () => Promise<FileFacts | null>;
-  readonly isOpenForWriting: (facts: FileFacts) => boolean;
+  readonly isOpenForWriting: (facts: FileFacts) => boolean | Promise<boolean>;
   /** Throws if the caller does not want this version. */
   readonly check: (facts: FileFacts) => void;
 }
@@ -99,7 +99,7 @@ export async function awaitWholeSave(
     const file = stack.adopt(await saved.open(), (opened) => opened.close());
     const facts = await file.facts();
     saved.check(facts);
-    if (saved.isOpenForWriting(facts)) {
+    if (await saved.isOpenForWriting(facts)) {
       seenOpenAtMs = Date.now();
       continue;
     }
@@ -148,7 +148,7 @@ async function isFinished(candidate: Candidate, until: number, signal: AbortSign
   if (!isUnwritten(facts, await file.facts())) return false;
   for (; performance.now() < until; await sleep(LOOK_EVERY_MS, undefined, { signal })) {
     const isQuiet = !isRecent(seenOpenAtMs) && !(saved.mayBeReopened && isRecent(facts.changedAt));
-    if (isQuiet && saved.isOpenForWriting(facts)) return false;
+    if (isQuiet && (await saved.isOpenForWriting(facts))) return false;
     const [lookAt, named, now] = [performance.now(), await saved.look(), await file.facts()];
     if (!isUnwritten(facts, now)) {
       if (!saved.mayBeReopened) return copy !== null;

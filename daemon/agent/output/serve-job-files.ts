@@ -46,6 +46,8 @@ import {
   isDocument,
 } from "./saves.ts";
 import { mayBeSave } from "../../../transfer/save-names.ts";
+import { memoize } from "../../../model/memoize.ts";
+import { SharedLook } from "./shared-look.ts";
 
 /** Each listing walks the job's folders. */
 const LIST_EVERY_MS = 500;
@@ -113,8 +115,8 @@ async function* listVersions(
   shared: InPlaceCheckpoint | null,
   isStatus: (document: FoundFile) => boolean,
 ): AsyncGenerator<FoundFile[], void> {
-  const [pids, beganMs] = [listPids(writer), Date.now()];
-  const listWriters = findWriters(pids);
+  const beganMs = Date.now();
+  const { pids, listWriters } = await lookOf(writer).next();
   // It comes last, so that a fault of its file system hides no other files.
   for (const folder of shared === null ? written.folders : [...written.folders, shared]) {
     const exists =
@@ -168,9 +170,10 @@ export async function* readJobFile(
   };
   if (!isAsItIs && !grows && (isShared || pids.length > 0)) {
     const savers = new Set<Writer>();
-    const isOpenForWriting = (facts: FileFacts): boolean => {
-      const others = isShared ? neighbors.parts().filter((part) => hasOpen(part, below, facts)) : [];
-      const found = findWriters(listPids(writer))(below).length > 0 ? [writer, ...others] : others;
+    const isOpenForWriting = async (facts: FileFacts): Promise<boolean> => {
+      const found = (await lookAtWriters(writer))(below).length > 0 ? [writer] : [];
+      for (const part of isShared ? neighbors.parts() : [])
+        if (await hasOpen(part, below, facts)) found.push(part);
       for (const part of found) savers.add(part);
       return found.length > 0;
     };
@@ -190,10 +193,23 @@ export async function* readJobFile(
   yield* readVersion(file, facts, request, true);
 }
 
+/** Without cgroups, a look reads all of /proc. One for each waiting download would stall the daemon. */
+const lookOf = memoize(
+  (writer: Writer) =>
+    new SharedLook(() => {
+      const pids = listPids(writer);
+      return { pids, listWriters: findWriters(pids) };
+    }),
+);
+
+async function lookAtWriters(writer: Writer): Promise<ReturnType<typeof findWriters>> {
+  return (await lookOf(writer).next()).listWriters;
+}
+
 /** Another job's file may have the same name. */
-function hasOpen(part: Writer, below: string, facts: FileFacts): boolean {
+async function hasOpen(part: Writer, below: string, facts: FileFacts): Promise<boolean> {
   const wanted = Number(facts.inode.split(":")[1]);
-  return findWriters(listPids(part))(below).some(({ inode = wanted }) => inode === wanted);
+  return (await lookAtWriters(part))(below).some(({ inode = wanted }) => inode === wanted);
 }
 
 /** The other nodes of a gang may write after this one has ended, and a file server has its own clock. */

@@ -157,6 +157,8 @@ async function byPage(id: number): Promise<Download> {
     const arrival = page.waitForEvent("download", (one) => one.suggestedFilename() === basename(path));
     const button = page.getByRole("button", { name: `Download ${path}`, exact: true });
     await (presses = presses.then(() => button.press("Enter")));
+    // The error of the last download goes when the button says that it waits.
+    await Promise.any([arrival, button.waitFor({ state: "detached" })]);
     const alert = page.getByRole("alert").filter({ hasText: path });
     const outcome = await Promise.any([arrival, alert.innerText()]);
     if (typeof outcome === "string") throw new Error(outcome);
