@@ -21,7 +21,7 @@ it.each([
   assert(owner);
   const scene = await Scene.open(owner, { job: {}, says: /./ });
   const resumeFrom = await scene.end(await scene.storeJob({ ...scene.job, ...source }));
-  const jobFile = JSON.stringify({ ...scene.job, ...next, resumeFrom });
+  const jobFile = JSON.stringify({ ...scene.job, ...next, savesOnNotice: true, resumeFrom });
   expect(
     await scene.call("SubmitJob", { jobFile }).then(
       (reply) => (reply as { warning?: string }).warning || "accepted",

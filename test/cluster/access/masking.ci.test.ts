@@ -160,7 +160,8 @@ describe("an uploaded file that the job has not changed", () => {
       const { files } = await as(user).jobFiles(job, { checkpoint });
       expect(files.some(({ path }) => path === "key.txt")).toBe(checkpoint && isServed);
       const changed = files.find(({ path }) => path.endsWith("changed.txt")) ?? expect.unreachable();
-      const key = { ...changed, path: changed.path.replace("changed", "key"), size: VALUE.length + 1 };
+      const { version: _, ...unversioned } = changed;
+      const key = { ...unversioned, path: changed.path.replace("changed", "key"), size: VALUE.length + 1 };
       expect(await text(as(user).readJobFile(job, changed))).toBe("new\n");
       expect(await text(as(user).readJobFile(job, key)).catch(() => null)).toBe(
         isServed ? `${VALUE}\n` : null,

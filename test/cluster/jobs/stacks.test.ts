@@ -55,7 +55,7 @@ describe("the stacks of a job that hangs", () => {
 
   it("are suggested by the job's reason when the job has been idle for long", async () => {
     const reason = async (): Promise<string> => (await mesh.client.job(Number(id))).reason;
-    await mesh.until(async () => (await reason()) !== "", "the job to hang");
+    await mesh.until(async () => (await reason()).includes("job stacks"), "the job to hang");
     expect(await reason()).toContain(`; see gpumesh job stacks ${id}`);
   });
 
