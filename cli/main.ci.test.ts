@@ -94,6 +94,7 @@ describe("the gpumesh program", () => {
     };
     const parsers = /^unbash$|match$|^brace-expansion$/;
     expect([...packages("--help")].filter((name) => !parsers.test(name))).toEqual(["commander"]);
+    expect([...packages("--version")]).toEqual([]);
     expect(packages("job", "validate", "-f", "-")).not.toContain("@grpc/grpc-js");
     expect(packages("status", "--context", "no-such-folder")).toContain("@grpc/grpc-js");
   });

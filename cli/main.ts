@@ -3,6 +3,7 @@ import { AGENT_ARGUMENT, findAddress } from "./agent/address.ts";
 import { runInAgent, suitsAgent } from "./agent/front.ts";
 import type { Cli } from "./cli.ts";
 import { surveyStdin, type StdinSurvey } from "./stdin-survey.ts";
+import { version } from "./version.ts";
 
 /** npm runs scripts in the folder of their package. `INIT_CWD` is the folder in which the user called npm. */
 const { npm_lifecycle_event: script, INIT_CWD: caller = "." } = process.env;
@@ -45,6 +46,10 @@ const cli: Cli = {
 async function main(argv: readonly string[]): Promise<number> {
   if (argv[0] === AGENT_ARGUMENT) {
     await (await import("./agent/main.ts")).becomeAgent();
+    return 0;
+  }
+  if (argv[0] === "--version") {
+    cli.stdout.write(`${version()}\n`);
     return 0;
   }
   const address = suitsAgent(cli, argv) ? findAddress() : null;

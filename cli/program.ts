@@ -1,4 +1,3 @@
-import { readFileSync } from "node:fs";
 import { Command, CommanderError, InvalidArgumentError, Option } from "commander";
 import { warnOfRepeatedOptions } from "../runtime/repeated-options.ts";
 import { errorMessage, hasErrorCode } from "../runtime/errors.ts";
@@ -11,6 +10,7 @@ import { EXIT, exitCodeOfError } from "./exit-code.ts";
 import { refusalAsTyped } from "./output/refusal.ts";
 import { refuseUrlsAsPaths } from "./path-values.ts";
 import { addVerbs } from "./verbs.ts";
+import { version } from "./version.ts";
 import { durationSeconds } from "../model/text/duration.ts";
 
 /** Runs `gpumesh` with these arguments and returns its exit code. Errors go to stderr. */
@@ -88,11 +88,6 @@ function emptyProgram(cli: Cli): Command {
       writeOut: (text) => void cli.stdout.write(text),
       writeErr: (text) => void cli.stderr.write(text),
     });
-}
-
-function version(): string {
-  const text = readFileSync(new URL("../package.json", import.meta.url), "utf8");
-  return (JSON.parse(text) as { readonly version: string }).version;
 }
 
 /** Every command takes these options, and so does `gpumesh` itself, before the command. */
