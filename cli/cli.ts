@@ -52,6 +52,9 @@ export function withEnvFiles(cli: Cli, envFiles: NonNullable<Cli["envFiles"]>): 
   return Object.defineProperties({}, { ...Object.getOwnPropertyDescriptors(cli), ...own }) as Cli;
 }
 
+/** A download of so many bytes is bulk work. */
+export const BULK_BYTES_MIN = 4_000_000;
+
 /** Call this before interactive or bulk work, and before the command has changed anything or written to stdout. */
 export function requireOwnProcess({ agent }: Pick<Cli, "agent">): void {
   if (agent !== undefined) throw new NeedsOwnProcess();

@@ -5,7 +5,7 @@ import { receive, send, type Outcome } from "./protocol.ts";
 
 /** The commands that scripts repeat. Their code may use nothing of the process: see `Cli`. */
 const SERVED =
-  /^(?:run|ps|why|cancel|status|node (?:list|show)|job (?:submit|list|show|why|wait|cancel)|slurm s(?:queue|acct|info|cancel|control)) /;
+  /^(?:run|ps|logs|why|cancel|status|events|node (?:list|show)|job (?:submit|list|show|logs|files|why|wait|update|cancel)|slurm s(?:queue|acct|info|cancel|control)) /;
 /** These name another file in each process, as does the shell's `<(...)`. */
 const PROCESS_PATH = /^-$|\/dev\/(?:fd|std)|\/proc\//;
 /** Long, because fronts that give up on an overloaded machine each load the whole program, and so add to the load. */

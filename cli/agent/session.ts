@@ -67,6 +67,8 @@ export function serveFront(socket: Socket, { connections, contexts, throttle }: 
 
   function output(kind: "stdout" | "stderr"): Writable {
     return new Writable({
+      // Data that queued here would be overtaken by that of the other stream.
+      highWaterMark: 0,
       write(data: Buffer, _, done) {
         if (data.length === 0) return done();
         // A command that prints has made its first calls.
@@ -74,7 +76,6 @@ export function serveFront(socket: Socket, { connections, contexts, throttle }: 
         if (kind === "stderr" && shownNotes.length < NOTES_KEPT_MAX) shownNotes.push(data.toString());
         const message = { kind, base64: data.toString("base64") };
         if (socket.writableNeedDrain) return send(socket, message, done);
-        // While the reader keeps up, nothing queues here, so stdout and stderr keep their order.
         send(socket, message);
         done();
       },

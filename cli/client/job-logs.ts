@@ -25,6 +25,8 @@ export interface LogsOptions {
   readonly stream?: LogStreamName | "both";
   /** Begin with so many last lines of each log. With `follow`, later attempts come whole. Default: all. */
   readonly tail?: number;
+  /** Called for each log whose last lines are cut at the front: they exceed 64 MiB together, and 1 KiB on average. */
+  readonly onTailCut?: () => void;
   /** Begin with what was written after this time (Unix ms), or up to 1 s before it. With `tail`, the later start counts. */
   readonly sinceMs?: number;
   /** Gives each piece its `writtenAtMs`. */
@@ -177,7 +179,7 @@ async function* readAttempt(
           signal,
         ),
     };
-    const start = defined({ tail, sinceMs: options.sinceMs });
+    const start = defined({ tail, onTailCut: options.onTailCut, sinceMs: options.sinceMs });
     return readLog(source, target, { follow, over, signal, ...start });
   };
   const groups = Map.groupBy(targetsOf(job, attempt, options), (one) => (timesIfHeld ? one.command : one));

@@ -35,6 +35,7 @@ export interface ReadOptions {
   readonly signal: AbortSignal;
   /** Begin with so many last lines; absent for all. */
   readonly tail?: number;
+  readonly onTailCut?: () => void;
   /** Begin with the first line that was written after this time (Unix ms); absent for all. */
   readonly sinceMs?: number;
 }
@@ -101,9 +102,10 @@ export async function* readLog(
 async function startOf(
   source: LogSource,
   target: LogTarget,
-  { tail, sinceMs }: ReadOptions,
+  { tail, onTailCut: onCut, sinceMs }: ReadOptions,
 ): Promise<number> {
-  const start = tail === undefined ? 0 : await tailStart((from) => source.open(target, from, false), tail);
+  const open = (from: number) => source.open(target, from, false);
+  const start = tail === undefined ? 0 : await tailStart(open, tail, { onCut });
   if (sinceMs !== undefined)
     for await (const { offset } of source.open(target, 0, false, sinceMs)) return Math.max(start, offset);
   return start;

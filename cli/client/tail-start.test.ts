@@ -42,3 +42,19 @@ it("begins at 0 in an empty log", async () => {
   }
   expect(await tailStart(open, 1)).toBe(0);
 });
+
+it.each([
+  ["a progress bar", 10, "\r", 64],
+  ["very many short lines", 80 * 1_024, `${"x".repeat(1_023)}\n`, 80],
+])("of 200 MiB of %s, %d lines begin within the limit", async (_, lines, line, mebibytes) => {
+  const data = Buffer.alloc(1_048_576, line);
+  const size = 200 * data.length;
+  async function* open(from: number) {
+    for (let offset = Math.max(0, size + from); offset < size;) {
+      const piece = data.subarray(offset % data.length);
+      yield { offset, data: piece };
+      offset += piece.length;
+    }
+  }
+  expect((size - (await tailStart(open, lines))) / data.length).toBe(mebibytes);
+});

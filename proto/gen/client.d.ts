@@ -3385,6 +3385,8 @@ interface LogsOptions {
   readonly stream?: LogStreamName | "both";
   /** Begin with so many last lines of each log. With `follow`, later attempts come whole. Default: all. */
   readonly tail?: number;
+  /** Called for each log whose last lines are cut at the front: they exceed 64 MiB together, and 1 KiB on average. */
+  readonly onTailCut?: () => void;
   /** Begin with what was written after this time (Unix ms), or up to 1 s before it. With `tail`, the later start counts. */
   readonly sinceMs?: number;
   /** Gives each piece its `writtenAtMs`. */

@@ -5,7 +5,17 @@ import { defined } from "../../../model/defined.ts";
 import { shellWord } from "../../../model/text/shell-word.ts";
 import { SAVING } from "../../../transfer/file-version.ts";
 import type { JobFile, Mesh } from "../../client/client.ts";
-import { note, present, print, withMesh, type Bind, type Cli } from "../../cli.ts";
+import {
+  BULK_BYTES_MIN,
+  callerPath,
+  note,
+  present,
+  print,
+  requireOwnProcess,
+  withMesh,
+  type Bind,
+  type Cli,
+} from "../../cli.ts";
 import { FETCHED_MARK } from "../submit/code/file-names.ts";
 import { jobOrComponentNamed } from "./choice/job-words.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
@@ -134,6 +144,7 @@ export function addFilesCommand(group: Command, bind: Bind): void {
     withMesh(cli, options, async (mesh) => {
       const listing = await listed(cli, mesh, word, options, [path]);
       const { id, file } = oneFile(listing, path);
+      if (file.size >= BULK_BYTES_MIN) requireOwnProcess(cli);
       const reading = { attempt: listing.attempt, unchecked: options.unchecked === true };
       for await (const piece of mesh.readJobFile(id, file, reading)) await print(cli, piece);
       return EXIT.ok;
@@ -197,7 +208,8 @@ async function getFiles(
 ) {
   const to = flags.to ?? `job-${word}${flags.checkpoint ? "-checkpoint" : ""}`;
   const saved = await save(cli, mesh, listing, choose, { ...flags, to });
-  if (flags.to === undefined && saved.paths.length > 0) writeFileSync(join(to, FETCHED_MARK), "");
+  if (flags.to === undefined && saved.paths.length > 0)
+    writeFileSync(callerPath(cli, join(to, FETCHED_MARK)), "");
   return {
     paths: saved.paths,
     isWhole: listing.isWhole && saved.paths.length > 0 && saved.missed.length === 0,
@@ -220,10 +232,11 @@ async function save(
   }
   const { saveFiles } = await import("./save-files.ts");
   const { placeTaskFiles } = await import("./task-files.ts");
+  const folder = callerPath(cli, flags.to);
   const placed =
     kind === "tasks"
-      ? placeTaskFiles(choose(list), flags.to, { merge, emptyStarts: listing.emptyStarts })
-      : placeFiles(choose(list), flags.to, { merge, startedEmpty });
+      ? placeTaskFiles(choose(list), folder, { merge, emptyStarts: listing.emptyStarts })
+      : placeFiles(choose(list), folder, { merge, startedEmpty });
   return saveFiles(cli, mesh, id, placed, options);
 }
 

@@ -167,6 +167,21 @@ describe("gpumesh job logs", () => {
     expect(ran).toMatchObject({ exitCode: 0, stdout });
   });
 
+  it("says that --tail has cut a line that is too long", async () => {
+    await bench.serve({
+      GetJob: (_, reply) => reply(null, job({ attempts: [attempt()] })),
+      ReadLog: (call) => {
+        call.write({ offset: 1e9, data: Buffer.from("\r99%") });
+        call.end();
+      },
+    });
+    expect(await gpumesh("logs", "7", "--stdout-only", "-n", "10")).toEqual({
+      exitCode: 0,
+      stdout: "\r99%",
+      stderr: expect.stringContaining("too long for --tail"),
+    });
+  });
+
   it("says why another attempt begins", async () => {
     const first = attempt({ outcome: "retried", endedAtMs: 3_000, reason: "node b was lost: silent" });
     const both = job({ state: "succeeded", attempts: [first, attempt({ number: 2, outcome: "succeeded" })] });

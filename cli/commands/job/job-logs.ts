@@ -70,7 +70,8 @@ async function showLogs(
   );
   const detached = new AbortController();
   const release = cli.onInterrupt(() => detached.abort());
-  const asked = { ...logs, signal: detached.signal };
+  let isCut = false;
+  const asked = { ...logs, onTailCut: () => void (isCut = true), signal: detached.signal };
   const check = async (job: Job) => (rank === undefined ? undefined : checkRank(job, rank));
   try {
     const only = isOne && ids[0] !== undefined ? await findJob(mesh, ids[0]) : null;
@@ -82,6 +83,8 @@ async function showLogs(
           ...defined({ component: components.get(only.id) }),
         })
       : copyGroupLogs(cli, options, mesh, ids, { ...asked, check, components }));
+    if (isCut)
+      note(cli, `\nThe lines are too long for --tail, so their start is cut. To see all, leave it out`);
     // The job may have failed before it wrote any output.
     const job = only && logs.follow === true ? await mesh.job(only.id) : null;
     if (job?.state === "failed" || job?.state === "cancelled") note(cli, describeEnd(job));

@@ -12,7 +12,7 @@ import { keepIntactStart, stampFile } from "../../../transfer/download-files.ts"
 import { formatVersion, isUnsettled, parseVersion } from "../../../transfer/file-version.ts";
 import { ApiError } from "../../client/api-error.ts";
 import type { JobFile, Mesh } from "../../client/client.ts";
-import { note, type Cli } from "../../cli.ts";
+import { BULK_BYTES_MIN, callerPath, note, requireOwnProcess, type Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { formatBytes } from "../../../runtime/byte-size.ts";
 import { Progress } from "../../output/progress.ts";
@@ -64,6 +64,7 @@ export async function saveFiles(
   files: readonly PlacedFile[],
   { to, force, attempt, label = "" }: SaveOptions,
 ): Promise<Saved> {
+  if (sumBytes(files) >= BULK_BYTES_MIN || files.length >= DIRECT_FILES_MIN) requireOwnProcess(cli);
   const colliding = collidingPaths(files.map(({ path }) => path));
   const whyNameless = ({ file, path }: PlacedFile): string | null => {
     if (colliding.has(path))
@@ -100,7 +101,7 @@ export async function saveFiles(
     ending: new AbortController(),
   };
   try {
-    await fetchAll(fetching, wanted, to);
+    await fetchAll(fetching, wanted, { name: to, path: callerPath(cli, to) });
   } catch (error) {
     throw isFull(error) ? full(to) : error;
   } finally {
@@ -136,7 +137,13 @@ export async function saveFiles(
   return { paths: placed.filter(isSound).map(({ path }) => path), missed };
 }
 
-async function fetchAll(fetching: Fetching, wanted: readonly PlacedFile[], to: string): Promise<void> {
+/** The folder of a download, as the user named it and as this process opens it. */
+interface Destination {
+  readonly name: string;
+  readonly path: string;
+}
+
+async function fetchAll(fetching: Fetching, wanted: readonly PlacedFile[], to: Destination): Promise<void> {
   const { faults, progress } = fetching;
   const isSound = ({ file }: PlacedFile): boolean => !faults.has(file);
   /** Does a step for these files. The step may return why they cannot be had. */
@@ -148,7 +155,7 @@ async function fetchAll(fetching: Fetching, wanted: readonly PlacedFile[], to: s
     if (typeof fault === "string") for (const { file } of files) faults.set(file, fault);
   };
 
-  await mkdir(to, { recursive: true });
+  await mkdir(to.path, { recursive: true });
   const drafts = wanted.filter(({ file }) => file.link === "").map((one) => ({ ...one, to: draftOf(one) }));
   await someAtOnce(drafts.values(), (draft) => tryFor([draft], () => checkDraft(fetching, draft)));
   const begun = drafts.reduce((sum, draft) => sum + (look(draft.to)?.size ?? 0), 0);
@@ -171,7 +178,7 @@ async function fetchAll(fetching: Fetching, wanted: readonly PlacedFile[], to: s
   await someAtOnce(left.flat().values(), (draft) => tryFor([draft], () => fetchRelayed(fetching, draft)));
   // After the files, so that no file goes through a link.
   for (const link of wanted.filter(({ file }) => file.link !== ""))
-    await tryFor([link], () => makeLink(link, resolve(to)));
+    await tryFor([link], () => makeLink(link, resolve(to.path)));
 }
 
 /** Why one file cannot be read or written. Throws an error that concerns all files, such as that of a full disk. */
@@ -353,10 +360,10 @@ async function makeLink({ file: { link }, path }: PlacedFile, root: string): Pro
 }
 
 /** Says at once what would otherwise be clear only after a long time. */
-async function checkFreeSpace(to: string, needed: number): Promise<void> {
-  const { bavail, bsize } = await statfs(to);
+async function checkFreeSpace(to: Destination, needed: number): Promise<void> {
+  const { bavail, bsize } = await statfs(to.path);
   if (needed <= bavail * bsize) return;
-  const free = `${to} has space for ${formatBytes(bavail * bsize)}`;
+  const free = `${to.name} has space for ${formatBytes(bavail * bsize)}`;
   throw new CliError(
     `the files need ${formatBytes(needed)}, but ${free}: fetch fewer files, or choose another folder with --to`,
     EXIT.failed,

@@ -1,12 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { ApiError } from "../../client/api-error.ts";
 import type { Job, JobFile, Mesh } from "../../client/client.ts";
+import { tailStart } from "../../client/tail-start.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
-import { note, print, type Cli } from "../../cli.ts";
+import { BULK_BYTES_MIN, note, print, requireOwnProcess, type Cli } from "../../cli.ts";
 
-const FIRST_LOOK_BYTES = 65_536;
 const LOOK_EVERY_MS = 1_000;
-const LINE_FEED = 10;
 const ENDED: ReadonlySet<string> = new Set(["succeeded", "failed", "cancelled"]);
 
 export interface TailOptions {
@@ -35,7 +34,7 @@ export async function tailFile(
   file: JobFile,
   { lines, follow, attempt, crossesAttempts, signal }: TailOptions,
 ): Promise<void> {
-  let position: Position = { attempt, file, offset: await startOf(mesh, id, file, { lines, attempt }) };
+  let position: Position = { attempt, file, offset: await startOf(cli, mesh, id, file, { lines, attempt }) };
   const printRest = async (): Promise<void> => {
     for await (const piece of mesh.readJobFile(id, position.file, { ...position, tail: true })) {
       if (signal.aborted) return;
@@ -92,25 +91,21 @@ async function findSuccessor(mesh: Mesh, job: Job, { attempt, file }: Position):
   return null;
 }
 
-/** Where the last lines begin. Looks further back only if they are long. */
-async function startOf(
+/** As `tail`, this has no limit. */
+function startOf(
+  cli: Cli,
   mesh: Mesh,
   id: number,
   file: JobFile,
   { lines, attempt }: Pick<TailOptions, "lines" | "attempt">,
 ): Promise<number> {
-  for (let look = FIRST_LOOK_BYTES; ; look *= 8) {
-    const offset = Math.max(0, file.size - look);
-    const pieces: Uint8Array[] = [];
-    for await (const piece of mesh.readJobFile(id, file, { attempt, offset, tail: true })) pieces.push(piece);
-    const text = Buffer.concat(pieces);
-    // A line feed at the very end begins no line.
-    let at = text.length - 1;
-    let found = 0;
-    for (; found < lines && at > 0; found++) {
-      at = text.lastIndexOf(LINE_FEED, at - 1);
-      if (at === -1) break;
+  async function* open(fromEnd: number) {
+    let offset = Math.max(0, file.size + fromEnd);
+    if (file.size - offset >= BULK_BYTES_MIN) requireOwnProcess(cli);
+    for await (const data of mesh.readJobFile(id, file, { attempt, offset, tail: true })) {
+      yield { offset, data };
+      offset += data.length;
     }
-    if (found === lines || offset === 0) return offset + (found === lines ? at + 1 : 0);
   }
+  return tailStart(open, lines, { bytesMax: Infinity });
 }
