@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { exampleFaults } from "./docs/example-files.ts";
 import { findAdvice, whyRefused } from "./docs/advice.ts";
-import { readHelp } from "./docs/help.ts";
+import { readHelp, type Help } from "./docs/help.ts";
 import { findLinks, findPagePaths, linkTargets } from "./docs/links.ts";
 import { findMentions, unknownWords } from "./docs/mentions.ts";
 import { parsePage, readManual, type Page } from "./docs/page.ts";
@@ -19,6 +19,24 @@ const isMissing = (target: string): boolean => !targets.has(target);
 describe("the documentation", () => {
   it.each(Object.entries(REFERENCE_PAGES))("has an up-to-date %s", async (path, render) => {
     expect(pageAt(path).text, "run npm run docs").toBe(await render());
+  });
+
+  it("names each argument and option under its command, or under the short form", async () => {
+    const sections = pageAt("docs/reference/cli.md").prose.split(/^#+ /m);
+    const textOf = (command: string): string => {
+      const text = sections.find((section) => section.startsWith(`${command}\n`)) ?? "";
+      const [, shortForm] = /^The same as \[`(.*)`\]/m.exec(text) ?? [];
+      return shortForm === undefined ? text : textOf(shortForm);
+    };
+    const missing = ({ command, parameters, subcommands }: Help): readonly string[] => {
+      const words = new Set((textOf(command) + textOf("Global options")).match(/(?<=`|, )[\w-]+/g));
+      const names = parameters.map(([term]) => /--[\w-]+/.exec(term)?.[0] ?? term);
+      return [
+        ...names.filter((name) => !words.has(name)).map((name) => `${command} ${name}`),
+        ...subcommands.flatMap(missing),
+      ];
+    };
+    expect(missing(await readHelp())).toEqual([]);
   });
 
   it("links only to files, images and headings that exist", () => {

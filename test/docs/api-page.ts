@@ -11,8 +11,12 @@ HTTPS port takes the same calls as JSON at \`/gpumesh.v1.Api/CALL\`. [Scripting]
 Fields are listed by their JSON names. Times are Unix milliseconds. 0 or \`""\` means "not set" unless a field says
 otherwise.`;
 
-const ROLES = `Each [role](../operating/users.md) includes those before it: reader, contributor, operator, owner. The table has the
-least role for each call. "Whole mesh" means that a role for one workspace is not enough.`;
+const ROLE_ORDER = ["reader", "contributor", "operator", "owner"];
+
+const ROLES = `Each [role](../operating/users.md) includes those before it: ${ROLE_ORDER.join(", ")}. The table lists
+each call under its least role. "Whole mesh" means that a role for one workspace is not enough.`;
+
+const CALLS = `Unless it names other messages, a call takes the \`Request\` and returns the \`Reply\` that follow it.`;
 
 const ERRORS = [
   ["`INVALID_ARGUMENT`", "The request is wrong. Do not retry."],
@@ -29,38 +33,78 @@ export function renderApiPage(): string {
     .loadSync(join(import.meta.dirname, "../../proto/gpumesh/v1/api.proto"), { alternateCommentMode: true })
     .resolveAll();
   const calls = root.lookupService("Api").methodsArray.toSorted(byName);
+  const besideCalls = new Set<Definition>(calls.flatMap(ownMessages));
+  const withoutTokens = calls.filter(
+    (call) => declaration(call).tokens === false || call.requestStream === true,
+  );
+  const selfService = calls.filter((call) => declaration(call).selfService === true);
   return page("API reference", "proto/gpumesh/v1/ and proto/api-calls.ts", [
     INTRODUCTION,
     "## Errors",
     table(["Status", "Meaning"], ERRORS),
     "## Roles",
     ROLES,
-    table(["Call", "Role", "With an API token"], calls.map(accessRow)),
+    table(["Role", "Calls"], roleRows(calls)),
+    `Users without the role may also make these calls, but only for their own things: ${callLinks(selfService)}.`,
+    `An API token with the role may make all calls except ${callLinks(withoutTokens)}.`,
     "## Calls",
+    CALLS,
     ...calls.flatMap(callSection),
     "## Messages",
-    ...usedDefinitions(calls).toSorted(byName).flatMap(definitionSection),
+    ...usedDefinitions(calls)
+      .filter((definition) => !besideCalls.has(definition))
+      .toSorted(byName)
+      .flatMap((definition) => definitionSection("###", definition)),
   ]);
 }
 
-function accessRow({ name, requestStream }: protobuf.Method): readonly string[] {
+function declaration({ name }: protobuf.Method): ReturnType<typeof declarationOf> {
   if (!isCallName(name)) throw new Error(`${name} is missing in proto/api-calls.ts`);
-  const { role, scope, tokens } = declarationOf(name);
-  return [
-    headingLink(name),
-    scope === "mesh" ? `${role}, whole mesh` : role,
-    tokens === false || requestStream === true ? "no" : "yes",
-  ];
+  return declarationOf(name);
+}
+
+function roleRows(calls: readonly protobuf.Method[]): readonly (readonly string[])[] {
+  const rank = (call: protobuf.Method): number => ROLE_ORDER.indexOf(declaration(call).role);
+  const groups = Map.groupBy(
+    calls.toSorted((a, b) => rank(a) - rank(b)),
+    (call) => {
+      const { role, scope } = declaration(call);
+      return scope === "mesh" ? `${role}, whole mesh` : role;
+    },
+  );
+  return [...groups].map(([role, members]) => [role, callLinks(members)]);
+}
+
+function callLinks(calls: readonly protobuf.Method[]): string {
+  return calls.map(({ name }) => headingLink(name)).join(", ");
+}
+
+/** The request and the reply, if they are named after the call. */
+function ownMessages({
+  name,
+  resolvedRequestType,
+  resolvedResponseType,
+}: protobuf.Method): readonly protobuf.Type[] {
+  return [resolvedRequestType, resolvedResponseType]
+    .filter((type) => type !== null)
+    .filter((type) => type.name === `${name}Request` || type.name === `${name}Reply`);
 }
 
 function callSection(call: protobuf.Method): readonly string[] {
   if (call.comment === null) throw new Error(`${call.name} needs a comment in api.proto`);
-  const message = (name: string, isStream = false): string =>
-    (isStream ? "a stream of " : "") + headingLink(name);
+  const own = ownMessages(call);
+  const sentence = (verb: string, name: string, isStream = false): readonly string[] => {
+    if (isStream) return [`${verb} a stream of ${headingLink(name)}.`];
+    return own.some((type) => type.name === name) ? [] : [`${verb} ${headingLink(name)}.`];
+  };
   return [
     `### ${call.name}`,
     prose(call.comment),
-    `Takes ${message(call.requestType, call.requestStream)} and returns ${message(call.responseType, call.responseStream)}.`,
+    [
+      ...sentence("Takes", call.requestType, call.requestStream),
+      ...sentence("Returns", call.responseType, call.responseStream),
+    ].join(" "),
+    ...own.flatMap((type) => definitionSection("####", type)),
   ];
 }
 
@@ -75,14 +119,14 @@ function usedDefinitions(calls: readonly protobuf.Method[]): readonly Definition
   return [...used].filter((definition) => definition !== null);
 }
 
-function definitionSection(definition: Definition): readonly string[] {
+function definitionSection(level: string, definition: Definition): readonly string[] {
   const items =
     definition instanceof protobuf.Type
       ? definition.fieldsArray.map((field) =>
           listItem(`${code(field.name)} (${fieldType(field)})`, field.comment),
         )
       : Object.keys(definition.values).map((name) => listItem(code(name), definition.comments[name] ?? null));
-  return [`### ${definition.name}`, prose(definition.comment ?? ""), items.join("\n") || "No fields."];
+  return [`${level} ${definition.name}`, prose(definition.comment ?? ""), items.join("\n") || "No fields."];
 }
 
 function fieldType({ type, resolvedType, repeated, map, partOf }: protobuf.Field): string {

@@ -1,6 +1,8 @@
+import { isDeepStrictEqual } from "node:util";
 import { EXIT } from "../../cli/exit-code.ts";
 import { readHelp, type Entry, type Help } from "./help.ts";
-import { code, codeBlock, headingLink, page, prose, table } from "./markdown.ts";
+import { anchor, code, codeBlock, headingLink, page, prose, table } from "./markdown.ts";
+import { Repeats } from "./repeats.ts";
 
 const EXIT_MEANINGS: Readonly<Record<keyof typeof EXIT, string>> = {
   ok: "Success.",
@@ -29,9 +31,10 @@ export async function renderCliPage(): Promise<string> {
     String(number),
     EXIT_MEANINGS[name as keyof typeof EXIT],
   ]);
+  const repeats = new Repeats();
   return page("Command line reference", "the help texts in cli/ and daemon/commands/", [
-    "`gpumesh COMMAND --help` prints the same in a terminal. See also the [global options](#global-options) and the\n[exit codes](#exit-codes).",
-    ...groups.map(([group, commands]) => commandTable(group, commands)),
+    "`gpumesh COMMAND --help` prints all options of a command. This page describes shared options at the first command\nthat has them, and names them at the others. See also the [global options](#global-options) and the\n[exit codes](#exit-codes).",
+    groups.map(([group, commands]) => `- ${group}: ${commandLinks(commands)}`).join("\n"),
     "## Global options",
     "All commands take `--context`, `--output` and `--timeout`, except those that set up this machine or read its data\nfolder, such as `init`, `login` and `mesh recover`.",
     parameterTable(root.parameters),
@@ -40,33 +43,61 @@ export async function renderCliPage(): Promise<string> {
     "`gpumesh run` and `gpumesh job wait` also pass on the exit code of a job that failed.",
     ...groups.flatMap(([group, commands]) => [
       `## ${group}`,
-      ...commands.flatMap((help) => commandSections(help, root)),
+      ...commands.flatMap((help) => commandSections(help, root, repeats)),
     ]),
   ]);
 }
 
-function commandSections(help: Help, root: Help): readonly string[] {
-  const { command, usage, paragraphs, parameters, examples, subcommands } = help;
-  const own = parameters.filter((entry) => !root.parameters.some((global) => global.join() === entry.join()));
-  const ownExamples = examples.filter((line) => !subcommands.some((below) => below.examples.includes(line)));
+function commandSections(help: Help, root: Help, repeats: Repeats): readonly string[] {
+  const { command, paragraphs, examples, subcommands } = help;
+  const isTop = command.split(" ").length === 2;
+  const heading = `${isTop ? "###" : "####"} ${command}`;
+  const ownExamples = examples
+    .filter((line) => !subcommands.some((below) => below.examples.includes(line)))
+    .map((line) => `Example: ${code(line)}`);
+  const shortForm = isTop ? undefined : root.subcommands.find((top) => isSameCommand(top, help));
+  if (shortForm !== undefined)
+    return [heading, `The same as ${headingLink(shortForm.command)}.`, ...ownExamples];
   return [
-    `${command.split(" ").length === 2 ? "###" : "####"} ${command}`,
+    heading,
     ...paragraphs.map((text) =>
       prose(text.replace(/^./, (first) => first.toUpperCase()).replace(/\.?$/, ".")),
     ),
-    codeBlock("text", `${command} ${usage}`),
-    parameterTable(own),
-    ...ownExamples.map((line) => `Example: ${code(line)}`),
-    commandTable("Command", subcommands),
-    ...subcommands.flatMap((below) => commandSections(below, root)),
+    usageBlock(help),
+    ...parameterBlocks(help, root, repeats),
+    ...ownExamples,
+    subcommands.length === 0 ? "" : `Commands: ${commandLinks(subcommands)}.`,
+    ...subcommands.flatMap((below) => commandSections(below, root, repeats)),
   ];
 }
 
-function commandTable(head: string, commands: readonly Help[]): string {
-  return table(
-    [head, "Description"],
-    commands.map(({ command, paragraphs: [summary = ""] }) => [headingLink(command), prose(summary)]),
+function isSameCommand(a: Help, b: Help): boolean {
+  return (["paragraphs", "usage", "parameters", "subcommands"] as const).every((key) =>
+    isDeepStrictEqual(a[key], b[key]),
   );
+}
+
+function commandLinks(commands: readonly Help[]): string {
+  return commands
+    .map(({ command }) => `[${code(command.replace(/.* /, ""))}](#${anchor(command)})`)
+    .join(", ");
+}
+
+/** Without arguments, the usage line would only repeat the heading. */
+function usageBlock({ command, usage, parameters }: Help): string {
+  return parameters.every(([term]) => term.startsWith("-")) ? "" : codeBlock("text", `${command} ${usage}`);
+}
+
+function parameterBlocks({ command, parameters }: Help, root: Help, repeats: Repeats): readonly string[] {
+  const items = parameters
+    .filter((entry) => !root.parameters.some((global) => isDeepStrictEqual(global, entry)))
+    .map((entry) => ({
+      entry,
+      name: code(/--[\w-]+/.exec(entry[0])?.[0] ?? entry[0]),
+      text: entry.join(" "),
+    }));
+  const { own, references } = repeats.split(headingLink(command), items);
+  return [parameterTable(own.map(({ entry }) => entry)), ...references];
 }
 
 function parameterTable(entries: readonly Entry[]): string {

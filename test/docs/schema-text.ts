@@ -1,5 +1,6 @@
 import { z } from "zod";
-import { code, prose } from "./markdown.ts";
+import { anchor, code, prose } from "./markdown.ts";
+import type { Repeats } from "./repeats.ts";
 
 type Schema = z.core.JSONSchema.JSONSchema;
 
@@ -16,7 +17,7 @@ export function fileProperties(file: z.ZodType): readonly Property[] {
     .toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-export function propertySection(property: Property): readonly string[] {
+export function propertySection(property: Property, repeats: Repeats): readonly string[] {
   const { name, schema } = property;
   if (schema.description === undefined)
     throw new Error(`the property ${name} needs .describe() in its schema`);
@@ -28,19 +29,59 @@ export function propertySection(property: Property): readonly string[] {
     `Type: ${signature(property)}.`,
     isUntyped
       ? `It may set ${inner.map((each) => code(each.name)).join(", ")}.`
-      : inner.flatMap(listItem).join("\n"),
+      : listLines(inner, [name], repeats).join("\n"),
   ];
+}
+
+/** Lets another page refer to these properties of the page `file`, and to those inside them. */
+export function addDescribed(
+  repeats: Repeats,
+  title: string,
+  file: string,
+  properties: readonly Property[],
+): void {
+  repeats.add(`[${title}](${file}#properties)`, properties.map(asItem));
+  for (const { name, schema } of properties)
+    repeats.add(`[${code(name)} of ${title}](${file}#${anchor(name)})`, innerProperties(schema).map(asItem));
 }
 
 const ANY = "any value";
 
-function listItem(property: Property): readonly string[] {
+/** The list of the properties inside the one at `path`. */
+function listLines(
+  properties: readonly Property[],
+  path: readonly [string, ...string[]],
+  repeats: Repeats,
+): readonly string[] {
+  const { own, references } = repeats.split(
+    `[${code(path.join("."))}](#${anchor(path[0])})`,
+    properties.map(asItem),
+  );
+  return [
+    ...own.flatMap(({ property }) => [
+      `- ${summary(property)}`,
+      ...listLines(innerProperties(property.schema), [...path, property.name], repeats).map(
+        (line) => `  ${line}`,
+      ),
+    ]),
+    ...references.map((sentence) => `- ${sentence}`),
+  ];
+}
+
+function asItem(property: Property): {
+  readonly property: Property;
+  readonly name: string;
+  readonly text: string;
+} {
+  const inner = innerProperties(property.schema).map((each) => asItem(each).text);
+  const name = code(property.name) + (property.isRequired ? " (required)" : "");
+  return { property, name, text: `${summary(property)} {${inner.join(" ")}}` };
+}
+
+function summary(property: Property): string {
   const { name, schema } = property;
   const description = schema.description === undefined ? "" : `: ${prose(schema.description)}`;
-  const nested = innerProperties(schema)
-    .flatMap(listItem)
-    .map((line) => `  ${line}`);
-  return [`- ${code(name)} (${signature(property)})${description}`, ...nested];
+  return `${code(name)} (${signature(property)})${description}`;
 }
 
 function signature({ schema, isRequired }: Property): string {

@@ -78,7 +78,7 @@ export function addMachineCommands(group: Command, bind: Bind): void {
     ),
   )
     .option("--no-choice", "remove all choices")
-    .option("--no-accelerated-networking", "turn that off again");
+    .option("--no-accelerated-networking", "Azure: do not use SR-IOV for Ethernet");
   bind<VmFlags & ShapeFlags>(update, async (cli, options, [pool = ""]) =>
     changePool(
       cli,

@@ -17,12 +17,12 @@ export const FILE_HELP = "the job file: YAML or JSON, native or Batch AI's job.j
 
 /** Lets a command take a file: `job validate a.yaml`, or with `-f`. */
 export function addFile(command: Command, help: string): Command {
-  return command.argument("[file]", help).option("-f, --file <file>", "the same");
+  return command.argument("[file]", help).option("-f, --file <file>", "the same as the argument");
 }
 
 /** Lets a command take one file or several. */
 export function addFiles(command: Command, help: string): Command {
-  return command.argument("[files...]", help).option("-f, --file <file>", "the same");
+  return command.argument("[files...]", help).option("-f, --file <file>", "the same as the argument");
 }
 
 export function filesOf({ file }: FileOption, words: readonly string[]): readonly string[] {
