@@ -1,5 +1,6 @@
 import { IDLE_MS_MAX } from "../../../cli/agent/server.ts";
 import { BURST } from "../../../cli/agent/start.ts";
+import { TAIL_BYTES_MAX, TAIL_BYTES_PER_LINE } from "../../../cli/client/tail-start.ts";
 import { IDLE_DEFAULT } from "../../../cli/commands/job/shell-job.ts";
 import { spanOf } from "../../../cli/commands/time-flags.ts";
 import { HELD_BYTES_MAX } from "../../../cli/output/line-mixer.ts";
@@ -80,6 +81,7 @@ itStates("docs/jobs/debugging.md", [
 ]);
 
 itStates("docs/reference/debugging.md", [
+  `at most ${mebibytes(TAIL_BYTES_MAX)} of each log, or ${TAIL_BYTES_PER_LINE / 1_024} KiB for each line`,
   `tries at most ${TRIES_MAX} jobs or nodes`,
   `${count(JOBS_MAX)} or more jobs running or ahead`,
   `waits up to ${seconds(LOST_PEER_GRACE_MS)} for the original error`,
