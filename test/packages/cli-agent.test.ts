@@ -125,6 +125,36 @@ it("passes on Ctrl-C and long output, and outlasts a killed front and a closed p
   expect(await mesh.client.job(killed.id)).toMatchObject({ state: "running" });
 });
 
+it("serves logs, files and events, and leaves nothing of those that lose their reader", async () => {
+  const pid = await startAgent();
+  const upload = "mkdir code; cd code; gpumesh run -d --slots 1 --upload 'seq 500000; echo kept >result'";
+  const id = Number((await type(upload)).stdout);
+  await mesh.succeeded(id);
+  for (const [line, stdout] of [
+    [`gpumesh job logs ${id} | head -1`, "1\n"],
+    [`gpumesh logs ${id} | cmp - <(seq 500000)`, ""],
+    [`gpumesh job files get ${id} result --to "it's here" && cat "it's here/result"`, "kept\n"],
+  ] as const)
+    expect(await type(line), line).toMatchObject({ ...SERVED, stdout });
+  const hidden = `umask 077; gpumesh job files get ${id} result && stat -c %a job-${id}`;
+  expect(await type(hidden)).toMatchObject({ ...ALONE, stdout: "700\n" });
+  const run = await startRun();
+  for (const [words, signal, code] of [
+    [`job logs -f ${run.id}`, "SIGINT", 130],
+    [`job logs -f ${run.id}`, "SIGKILL", null],
+    ["events -f", "SIGTERM", 0],
+    ["events -f", "SIGHUP", null],
+  ] as const) {
+    const follower = start(`exec gpumesh ${words}`);
+    await once(follower.child.stdout, "data");
+    follower.child.kill(signal);
+    expect(await follower.ended, `${words} ${signal}`).toMatchObject({ code, alone: false });
+  }
+  run.child.kill("SIGKILL");
+  process.kill(pid, "SIGTERM");
+  await expect.poll(() => agents.pids()).toEqual([]);
+});
+
 it("repeats no command of a killed agent, and does without a stale or stopped one", async () => {
   const pid = await startAgent();
   const run = await startRun();
