@@ -10,12 +10,11 @@ export type IndexSet = readonly IndexRun[];
 
 /** @param indexes ascending, each once */
 export function indexSet(indexes: Iterable<number>): IndexSet {
-  const runs: IndexRun[] = [];
+  const runs: { first: number; last: number; step: number }[] = [];
   for (const index of indexes) {
     const run = runs.at(-1);
-    if (run !== undefined && run.first === run.last)
-      runs.splice(-1, 1, { first: run.first, last: index, step: index - run.first });
-    else if (run !== undefined && index === run.last + run.step) runs.splice(-1, 1, { ...run, last: index });
+    if (run !== undefined && run.first === run.last) run.step = index - run.first;
+    if (run !== undefined && index === run.last + run.step) run.last = index;
     else runs.push({ first: index, last: index, step: 1 });
   }
   return runs;

@@ -1,6 +1,6 @@
 import type { JobId } from "../model/ids.ts";
 import { contains, indexesOf, indexSet, without } from "../model/index-set.ts";
-import { memberId, memberOf, toTaskDependency, type JobArray } from "../model/job/job-array.ts";
+import { memberId, toTaskDependency, type JobArray } from "../model/job/job-array.ts";
 import {
   isTerminal,
   isYetToStart,
@@ -15,6 +15,7 @@ import type { Sweep } from "../model/job/sweep.ts";
 import { hasTooManyFailedItems, stateOfArray } from "./array-outcome.ts";
 import { whyCannotAwaitServers } from "./servers.ts";
 import { findNamesake } from "./singleton.ts";
+import { skipTasks } from "./skipped-tasks.ts";
 import type { State } from "./state.ts";
 import type { StateView } from "./state-view.ts";
 import { isOver, isSkipped, pinBestTrials, whySweepFailed } from "./sweep-outcome.ts";
@@ -131,16 +132,19 @@ export function brokenDependency(view: StateView, spec: JobSpec): string | null 
  */
 export function letFollow(state: State, first: Pick<JobRecord, "id"> | JobArray | Sweep, at: number): void {
   const ended = [first.id];
-  /** Arrays that this call cancels. Their remaining members end with them. */
+  /** Arrays of which any number of tasks may have ended. */
   const isWhole = new Set<JobId>("together" in first ? [first.id] : []);
   const follow = (source: JobId, only?: number): void => {
-    for (const dependent of sortDependents(state, source))
-      for (const task of followTasks(state, dependent, at, only)) ended.push(task);
+    for (const dependent of sortDependents(state, source)) {
+      if (!followTasks(state, dependent, at, source, only)) continue;
+      if (only === undefined) isWhole.add(dependent);
+      ended.push(only === undefined ? dependent : memberId(dependent, only));
+    }
   };
   // The loop adds to this list while it runs, because a chain of jobs may be long.
   for (const id of ended) {
     const progress = progressOf(state, id);
-    if (isWhole.has(id)) ended.push(...followedMembers(state, id));
+    if (isWhole.has(id)) for (const member of followedMembers(state, id)) ended.push(member);
     if (isWhole.delete(id) || (progress !== "open" && progress !== "started")) follow(id);
     if (progress === "open" || progress === undefined) continue;
     const { member, trial } = state.job(id)?.spec ?? {};
@@ -161,42 +165,70 @@ function sortDependents(view: StateView, id: JobId): readonly JobId[] {
 }
 
 /**
- * Decides the dependencies that only some tasks of an array have, and returns the tasks that this has cancelled.
+ * Decides the dependencies that only some tasks of an array have. True if this has cancelled a task.
  *
+ * @param source the only job or array that may have ended, or whose tasks may have
  * @param only the index of the only task whose counterpart may have ended
  */
-export function followTasks(state: State, id: JobId, at: number, only?: number): readonly JobId[] {
+export function followTasks(state: State, id: JobId, at: number, source?: JobId, only?: number): boolean {
   const array = state.array(id);
-  if (array?.cancelled !== null || !array.waitsFor?.some(({ indexes }) => indexes)) return [];
-  const { waitsFor: before, ...others } = array;
-  const broken = new Map<number, string>();
+  if (array?.cancelled !== null) return false;
+  const { waitsFor: before = [], ...others } = array;
+  const broken: { readonly wait: Wait; readonly end: End; readonly tasks: readonly number[] }[] = [];
+  let hasChanged = false;
   const waitsFor = before.flatMap((wait) => {
-    if (wait.indexes === undefined) return wait;
-    const isOpen = (index: number): boolean => {
-      const dependency = toTaskDependency(wait, index);
-      const end = endOf(state, dependency.job) ?? "open";
-      if (end !== "open" && !holds(dependency, end)) broken.set(index, neverHolds(state, dependency, end));
-      return end === "open";
-    };
-    let { indexes } = wait;
-    if (only === undefined) indexes = indexSet(indexesOf(indexes).filter(isOpen));
-    else if (contains(indexes, only) && !isOpen(only)) indexes = without(indexes, only);
+    const { indexes: awaited, job } = wait;
+    if (awaited === undefined || job !== (source ?? job)) return wait;
+    if (only !== undefined && !contains(awaited, only)) return wait;
+    const byEnd =
+      only === undefined
+        ? Map.groupBy(indexesOf(awaited), readEnds(state, wait))
+        : new Map([[endForTask(state, wait, only), [only]]]);
+    for (const [end, tasks] of byEnd)
+      if (end !== "open" && end !== "succeeded") broken.push({ wait, end, tasks });
+    if (byEnd.keys().every((end) => end === "open")) return wait;
+    hasChanged = true;
+    const indexes = only === undefined ? indexSet(byEnd.get("open") ?? []) : without(awaited, only);
     return indexes.length === 0 ? [] : { ...wait, indexes };
   });
+  if (!hasChanged) return false;
   state.putArray({ ...others, ...withWaits(waitsFor) });
-  return [...broken].flatMap(([index, reason]) => {
+  let hasSkipped = false;
+  for (const { wait, end, tasks } of broken) {
+    const now = state.array(id) ?? array;
     // A task with a record of its own has taken its dependencies along.
-    const task = memberOf(array, memberId(id, index));
-    if (task === null) return [];
-    state.putJob({ ...task, state: { kind: "cancelled", endedAt: at, reason, skipped: true } });
-    return task.id;
-  });
+    const indexes = tasks.filter((index) => contains(now.together, index));
+    if (indexes.length === 0) continue;
+    const explain = (index?: number): string =>
+      neverHolds(state, index === undefined ? wait : toTaskDependency(wait, index), end);
+    skipTasks(state, now, { at, indexes, explain });
+    hasSkipped = true;
+  }
+  return hasSkipped;
 }
 
-/** The members without a record of their own that other jobs wait for. They end with their array. */
-function followedMembers(state: State, id: JobId): readonly JobId[] {
-  const { together = [] } = state.array(id) ?? {};
-  return [...indexesOf(together)]
+function endForTask(view: StateView, wait: Wait, index: number): "open" | End {
+  return endOf(view, toTaskDependency(wait, index).job) ?? "open";
+}
+
+/** `endForTask` for many tasks. Counterparts that are stored together have ended alike, so one stands for all. */
+function readEnds(view: StateView, wait: Wait): (index: number) => "open" | End {
+  if (wait.rule !== "aftercorr") {
+    const end = endOf(view, wait.job) ?? "open";
+    return () => end;
+  }
+  const { together = [], skipped = [] } = view.array(wait.job) ?? {};
+  const known = new Map<number, "open" | End>();
+  for (const indexes of [together, ...skipped.map((tasks) => tasks.indexes)]) {
+    const end = endForTask(view, wait, indexes[0]?.first ?? 0);
+    for (const index of indexesOf(indexes)) known.set(index, end);
+  }
+  return (index) => known.get(index) ?? endForTask(view, wait, index);
+}
+
+/** The tasks that other jobs wait for one by one. */
+function followedMembers(state: State, id: JobId): Iterable<JobId> {
+  return indexesOf(state.array(id)?.indexes ?? [])
     .map((index) => memberId(id, index))
     .filter((member) => !Iterator.from(state.dependentsOf(member)).next().done);
 }
@@ -272,6 +304,7 @@ function neverHolds(view: StateView, { rule, job }: Dependency, end: End): strin
     return `ready:${job} can never be satisfied: job ${job} has ended, and serves no more`;
   const sweep = view.sweeps.get(job);
   const cause = sweep && end === "failed" && whySweepFailed(view, sweep);
-  const ended = `${sweep ? "sweep" : "job"} ${job} ${WHAT_ENDED[end]}`;
+  const subject = rule === "aftercorr" ? "the task with the same index in array" : sweep ? "sweep" : "job";
+  const ended = `${subject} ${job} ${WHAT_ENDED[end]}`;
   return `${rule}:${job} can never be satisfied: ${ended}${cause ? ` (${cause})` : ""}`;
 }

@@ -1,14 +1,13 @@
 import type { JobId } from "../model/ids.ts";
-import { indexesOf } from "../model/index-set.ts";
-import { findFailureLimit, memberId } from "../model/job/job-array.ts";
+import { findFailureLimit } from "../model/job/job-array.ts";
 import { isLive, type JobRecord, type JobSummary } from "../model/job/job.ts";
-import { letFollow } from "./dependencies.ts";
+import { cancelQueuedTasks } from "./cancel-tasks.ts";
 import type { State } from "./state.ts";
 
 /**
  * Counts a job that has just failed, or its failed items, against the `maxFailures` of its array or sweep. The failure
  * that exceeds the limit ends all that waits; jobs that have nodes go on.
- * Returns the new records of the queued jobs, for the caller to write.
+ * Returns the new records of the queued trials, for the caller to write.
  */
 export function countFailure(state: State, { id, spec }: JobRecord, at: number): readonly JobRecord[] {
   const array = spec.member && state.array(spec.member.array);
@@ -19,11 +18,8 @@ export function countFailure(state: State, { id, spec }: JobRecord, at: number):
     const reason = describeExcess(limit, id);
     const halted = { ...array, cancelled: { at, reason } };
     state.putArray(halted);
-    letFollow(state, halted, at);
-    const tasks = [...indexesOf(array.indexes)].flatMap(
-      (index) => state.jobs.get(memberId(array.id, index)) ?? [],
-    );
-    return cancelQueued(tasks, at, reason);
+    cancelQueuedTasks(state, halted, at, reason);
+    return [];
   }
   const sweep = spec.trial && state.sweeps.get(spec.trial.sweep);
   if (sweep?.maxFailures === undefined || sweep.stopped !== null) return [];

@@ -13,8 +13,7 @@ import {
   type Attempt,
 } from "../model/job/job.ts";
 import type { JoinToken } from "../model/tokens/join-token.ts";
-import { contains, without } from "../model/index-set.ts";
-import { holdsWithout, lastMemberId, withHolds, type JobArray } from "../model/job/job-array.ts";
+import { lastMemberId, withoutTask, type JobArray } from "../model/job/job-array.ts";
 import type { NodeRecord } from "../model/node/node.ts";
 import { holderKey, type Account } from "../model/queueing/account.ts";
 import { quotaKey, type Quota, type Usage } from "../model/queueing/quota.ts";
@@ -63,6 +62,7 @@ export class State implements StateView {
   readonly #nodes = new Map<NodeId, NodeRecord>();
   readonly #jobs = new Map<JobId, JobSummary>();
   #newestJob = 0;
+  #newJobRecords = 0;
   #newestQueuedFrom = 0;
 
   readonly #jobIndex = new JobIndex((line) => this.#order.update(line));
@@ -134,6 +134,11 @@ export class State implements StateView {
   get newestJob(): number {
     return this.#newestJob;
   }
+  /** How many records of jobs the present command has added so far. */
+  get newJobRecords(): number {
+    return this.#newJobRecords;
+  }
+
   jobNumbers(below = Infinity): IteratorObject<JobId> {
     return this.#jobNumbers.below(below);
   }
@@ -277,6 +282,7 @@ export class State implements StateView {
   advance(index: number): void {
     if (index <= this.#version) throw new Error(`index ${index} was applied after index ${this.#version}`);
     this.#version = index;
+    this.#newJobRecords = 0;
   }
 
   setMesh(mesh: Mesh): void {
@@ -387,16 +393,14 @@ export class State implements StateView {
   #setApart({ array: id, index }: ArrayMember): void {
     const array = this.#arrayIndex.get(id);
     // While records are restored, a member may come before its array. The stored array already leaves it out.
-    if (array !== undefined && contains(array.together, index))
-      this.putArray({
-        ...withHolds(array, holdsWithout(array, index)),
-        together: without(array.together, index),
-      });
+    const rest = array && withoutTask(array, index);
+    if (rest) this.putArray(rest);
   }
 
   /** The record replaces the one on the disk, so it must be whole. */
   putJob(job: JobRecord): void {
     const before = this.#jobs.get(job.id);
+    if (before === undefined) this.#newJobRecords++;
     this.restoreJob(job);
     if (job.spec.sidecars) for (const sidecar of followMain(this, before, job)) this.restoreJob(sidecar);
   }

@@ -1,9 +1,11 @@
 import { expect, it } from "vitest";
 import type { JobId } from "../model/ids.ts";
 import { memberId } from "../model/job/job-array.ts";
-import { requeueOf } from "../model/job/job-change.ts";
+import { requeueOf, type JobChange } from "../model/job/job-change.ts";
 import type { Dependency } from "../model/job/job.ts";
 import { endOf } from "./dependencies.ts";
+import { eventsOf } from "./events/events.fixture.ts";
+import { NEW_TASK_RECORDS_MAX } from "./skipped-tasks.ts";
 import { TestCluster } from "./testing/cluster.fixture.ts";
 
 function cluster(): TestCluster {
@@ -171,4 +173,42 @@ it("lets a singleton look again when its last other dependency ends", () => {
   on.must({ kind: "changeJob", at: on.now, requestId: "requeue", job: a, change, by: "alice" });
   run(on, gate, 0);
   expect(waits(on, a, b)).toEqual([false, true]);
+});
+
+it("keeps many skipped tasks in their array's record, where they act as any other", () => {
+  const on = cluster();
+  const count = NEW_TASK_RECORDS_MAX + 3;
+  const first = on.submitArray(count);
+  const second = follow(on, count, first);
+  const third = follow(on, count, second);
+  const ofTask = on.submit({ after: [{ rule: "afterok", job: memberId(third, 7) }] });
+  const cleanUp = on.submit({ after: [{ rule: "after", job: third }] });
+  const change = (job: JobId, asked: JobChange) =>
+    on.must({ kind: "changeJob", at: on.now, requestId: `${on.now}`, job, change: asked, by: "alice" });
+  change(memberId(second, 2), { kind: "hold" });
+  run(on, memberId(first, 1), 0);
+  const cancelledAt = on.now;
+  on.cancel(first);
+  expect([tasks(on, second, 4), tasks(on, third, 4)]).toEqual(["cqcc", "cwcc"]);
+  expect([...on.state.jobs.keys()]).toEqual([ofTask, cleanUp, memberId(first, 1)]);
+  expect(on.job(memberId(second, 2)).state).toEqual({
+    kind: "cancelled",
+    endedAt: cancelledAt,
+    skipped: true,
+    reason: `aftercorr:${first} can never be satisfied: the task with the same index in array ${first} has not succeeded`,
+  });
+  expect(endOf(on.state, ofTask)).toBe("skipped");
+  expect(eventsOf(on.log).findLast(({ job }) => job === third)).toMatchObject({
+    kind: "job.cancelled",
+    text: expect.stringContaining(`${count - 1} tasks of array ${third} (train) were cancelled: aftercorr`),
+  });
+
+  for (const array of [first, second])
+    change(memberId(array, 3), requeueOf(on.job(memberId(array, 3)), false));
+  expect(tasks(on, second, 5)).toBe("cqcwc");
+
+  run(on, memberId(second, 1), 0);
+  expect(waits(on, cleanUp)).toEqual([true]);
+  run(on, memberId(third, 1), 0);
+  expect(waits(on, cleanUp)).toEqual([false]);
 });

@@ -30,8 +30,10 @@ export const ARRAY_INDEX_MAX = 99_999;
  * nodes, or when it is cancelled alone. The members' numbers follow the array's number, see `memberId`.
  */
 export interface JobArray extends Submission, ArrayShape {
-  /** The members that have no record of their own. */
+  /** The members that have no record of their own, except those of `skipped`. */
   readonly together: IndexSet;
+  /** Tasks without a record of their own whose dependencies can no longer hold, each in one entry; absent for none. */
+  readonly skipped?: readonly SkippedTasks[];
   /** The held tasks of `together`, each in one entry; absent for none. */
   readonly holds?: readonly HeldTasks[];
   /** Only for a map, once a task has ended. */
@@ -48,6 +50,12 @@ export interface JobArray extends Submission, ArrayShape {
 
 export interface HeldTasks {
   readonly held: JobHold;
+  readonly indexes: IndexSet;
+}
+
+export interface SkippedTasks {
+  readonly at: number;
+  readonly reason: string;
   readonly indexes: IndexSet;
 }
 
@@ -69,7 +77,26 @@ export function lastMemberId({ id, indexes }: JobArray): JobId {
 /** A member that has no record of its own; null for any other job. */
 export function memberOf(array: JobArray, id: JobId): JobRecord | null {
   const index = id - memberId(array.id, 0);
-  return contains(array.together, index) ? memberAt(array, index) : null;
+  if (contains(array.together, index)) return memberAt(array, index);
+  const tasks = findSkipped(array, index);
+  if (tasks === undefined) return null;
+  return memberAt({ ...array, cancelled: { at: tasks.at, reason: tasks.reason, skipped: true } }, index);
+}
+
+function findSkipped({ skipped }: JobArray, index: number): SkippedTasks | undefined {
+  return skipped?.find(({ indexes }) => contains(indexes, index));
+}
+
+/** The array once this task has a record of its own; null if it has one already. */
+export function withoutTask(array: JobArray, index: number): JobArray | null {
+  if (contains(array.together, index))
+    return { ...withHolds(array, holdsWithout(array, index)), together: without(array.together, index) };
+  if (findSkipped(array, index) === undefined) return null;
+  const { skipped: before = [], ...rest } = array;
+  const skipped = before
+    .map((tasks) => ({ ...tasks, indexes: without(tasks.indexes, index) }))
+    .filter(({ indexes }) => indexes.length > 0);
+  return skipped.length === 0 ? rest : { ...rest, skipped };
 }
 
 /** The members without a record of their own that are not held and wait for no counterpart, by ascending number. */

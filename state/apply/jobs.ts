@@ -17,6 +17,7 @@ import {
 } from "../../model/job/job.ts";
 import { withLinks, type Link } from "../../model/job/link.ts";
 import { startsBefore } from "../../model/job/time-limits.ts";
+import { cancelQueuedTasks } from "../cancel-tasks.ts";
 import { brokenDependency, findWaits, followTasks, letFollow } from "../dependencies.ts";
 import { whyChainIsBroken, withChain } from "../files/chains.ts";
 import { settle, terminating } from "../finish.ts";
@@ -31,7 +32,7 @@ import { enterJob, moveJob } from "../transition.ts";
 import { nameJob, whyNotNew } from "./resources.ts";
 import { whyNotWhole } from "../components.ts";
 
-/** One command may cancel them all, each with a record of its own. */
+/** The end of an array decides the dependency of each of them, in one command. */
 const AFTERCORR_TASKS_MAX = 2_500;
 
 /** The same request id always names the same job or array, even long after that has ended. */
@@ -141,9 +142,11 @@ function cancelArray(state: State, command: CancelJob, array: JobArray): ApplyRe
       "impossible",
       `job ${array.id} cannot be cancelled: all of its array tasks have ${command.onlyQueued ? "started" : "ended"}`,
     );
-  if (isWaiting) cancelRest(state, array, at, `cancelled by ${by}`);
+  const reason = `cancelled by ${by}`;
+  if (isWaiting) state.putArray({ ...array, cancelled: { at, reason } });
+  cancelQueuedTasks(state, array, at, reason);
   // A member that is already ending keeps its outcome.
-  for (const job of apart) cancel(state, command, job.id);
+  for (const job of apart) if (job.state.kind !== "queued") cancel(state, command, job.id);
   return APPLIED;
 }
 

@@ -13,7 +13,7 @@ import {
 } from "../../model/job/job.ts";
 import { findDisplacement, findRequeuingPreemption } from "../../model/job/preemption.ts";
 import { EVENT_NODES_MAX, type EventKind, type MeshEvent } from "../../model/events/mesh-event.ts";
-import { formatIndexes } from "../../model/index-set.ts";
+import { countIndexes, formatIndexes } from "../../model/index-set.ts";
 import { formatInstant } from "../../model/text/instant.ts";
 import { listWarnings } from "../job-warnings.ts";
 import { gpuIndexesOn } from "../nodes/held-gpus.ts";
@@ -122,17 +122,18 @@ function releasedBy(
 }
 
 export function eventOfArray(before: JobArray | undefined, array: JobArray): Happening | null {
-  if (before !== undefined) return null;
-  const { id, spec, submittedBy, indexes } = array;
-  const text = `array ${id} (${spec.name}) was submitted by ${submittedBy}, with members ${formatIndexes(indexes)}`;
-  return {
-    kind: "job.submitted",
-    job: id,
-    pool: spec.pool,
-    workspace: spec.workspace,
-    user: submittedBy,
-    text,
-  };
+  const { id, spec, submittedBy, indexes, skipped = [] } = array;
+  const about = { job: id, pool: spec.pool, workspace: spec.workspace, user: submittedBy };
+  const subject = `array ${id} (${spec.name})`;
+  if (before === undefined) {
+    const text = `${subject} was submitted by ${submittedBy}, with members ${formatIndexes(indexes)}`;
+    return { kind: "job.submitted", ...about, text };
+  }
+  const added = skipped.slice(before.skipped?.length ?? 0);
+  const count = added.reduce((sum, tasks) => sum + countIndexes(tasks.indexes), 0);
+  if (count === 0) return null;
+  const tasks = count === 1 ? `1 task of ${subject} was` : `${count} tasks of ${subject} were`;
+  return { kind: "job.cancelled", ...about, text: `${tasks} cancelled: ${added[0]?.reason}` };
 }
 
 /** Null unless the job was paused or has resumed. A leader learns of a pause without a quorum only when that is over. */

@@ -71,6 +71,7 @@ export class ArrayIndex {
   counts(array: JobArray): MemberCounts {
     const counts = new Map(this.#apart.get(array.id));
     add(counts, array.cancelled === null ? "queued" : "cancelled", countIndexes(array.together));
+    for (const { indexes } of array.skipped ?? []) add(counts, "cancelled", countIndexes(indexes));
     return counts;
   }
 

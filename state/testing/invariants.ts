@@ -81,7 +81,9 @@ function checkArray(view: StateView, array: JobArray): void {
     const member = view.job(id);
     const isMember = member?.spec.member?.array === array.id && member.spec.member.index === index;
     if (!isMember) throw broken("J15 every array task is there", `${where}, index ${index}`);
-    ensure(view.jobs.has(id) !== contains(array.together, index), "J15 an array task is stored once", where);
+    const sets = [array.together, ...(array.skipped ?? []).map(({ indexes }) => indexes)];
+    const places = sets.filter((set) => contains(set, index)).length + Number(view.jobs.has(id));
+    ensure(places === 1, "J15 an array task is stored once", where);
     counts.set(member.state.kind, (counts.get(member.state.kind) ?? 0) + 1);
     if (view.jobs.has(id) && !isTerminal(member.state)) begun++;
   }

@@ -231,6 +231,7 @@ export function lastsUntil(view: StateView, one: JobSummary | JobArray, time: nu
   if (one.submittedAt >= time) return true;
   if (!("together" in one)) return !("endedAt" in one.state) || one.state.endedAt >= time;
   if (one.together.length > 0 && (one.cancelled?.at ?? Infinity) >= time) return true;
+  if (one.skipped?.some(({ at }) => at >= time)) return true;
   return recordedTasks(view, one)
     .map((id) => view.jobs.get(id))
     .some((task) => task !== undefined && lastsUntil(view, task, time));

@@ -82,16 +82,17 @@ export function describeTaskStates(view: StateView, array: JobArray): string {
   return states.map((kind) => `${counts.get(kind)} ${kind}`).join(", ");
 }
 
-/** The tasks without a record of their own: one entry for each hold, and one for the rest. */
+/** The tasks without a record of their own: one entry for each hold, for each set of skipped tasks, and for the rest. */
 export function presentFolded(
   view: StateView,
-  { id, together, holds = [] }: JobArray,
+  { id, together, holds = [], skipped = [] }: JobArray,
   isListed: (task: JobSummary) => boolean,
   now: number,
 ): Job[] {
   const held = holds.map(({ indexes }) => [...indexesOf(indexes)]);
   const allHeld = new Set(held.flat());
-  return [[...indexesOf(together)].filter((index) => !allHeld.has(index)), ...held].flatMap((indexes) => {
+  const rest = [...indexesOf(together)].filter((index) => !allHeld.has(index));
+  return [rest, ...held, ...skipped.map(({ indexes }) => [...indexesOf(indexes)])].flatMap((indexes) => {
     const first = indexes[0] === undefined ? undefined : view.job(memberId(id, indexes[0]));
     if (first === undefined || !isListed(first)) return [];
     const job = presentJob(view, first, now);
