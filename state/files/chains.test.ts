@@ -15,6 +15,7 @@ import { runToEnd } from "../testing/run-to-end.fixture.ts";
 import { withChain } from "./chains.ts";
 import { locateInputs } from "./inputs.ts";
 import { neededInputs } from "./results.ts";
+import { sampleTasks } from "./sample-tasks.ts";
 
 let cluster: TestCluster;
 beforeEach(() => {
@@ -97,6 +98,22 @@ it("with aftercorr a task follows its counterpart, and a later job all tasks", (
   const last = submit(after(second));
   const [a0, a1, b0, b1] = [memberId(first, 0), memberId(first, 1), memberId(second, 0), memberId(second, 1)];
   expect([a0, a1, b1, b0, last].map((job) => run(job))).toEqual([[], [], [a1], [a0], [a0, a1, b1, b0]]);
+});
+
+it("finds the one task that has run, far up a chain of arrays whose other tasks are alike", () => {
+  const first = cluster.submitArray(9, null, HERE);
+  const follow = (source: JobId) => cluster.submitArray(9, null, { ...HERE, ...after(source, "aftercorr") });
+  const second = follow(first);
+  const third = follow(second);
+  const task = memberId(first, 6);
+  run(task);
+  expect(sampleTasks(cluster.state, cluster.state.array(third)!)).toEqual(
+    [0, 6].map((nth) => memberId(third, nth)),
+  );
+  expect(neededInputs(cluster.state).get(task)).toBe(second);
+  cluster.cancel(second);
+  expect(remove(task)).toMatchObject({ kind: "applied" });
+  expect(() => follow(third)).toThrow(`job ${task}, which was removed`);
 });
 
 it("an update and a rerun keep the jobs that have ended", () => {

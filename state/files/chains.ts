@@ -16,6 +16,7 @@ import { INPUT_TASKS_MAX, OPTIONAL_SOURCES_MAX, type ChainCut } from "../../mode
 import { resultsKey } from "../../model/job/results.ts";
 import { endOf } from "../dependencies.ts";
 import { hasResults } from "../components.ts";
+import { sampleTasks } from "./sample-tasks.ts";
 import type { StateView } from "../state-view.ts";
 
 type Link = NonNullable<JobSpec["follows"]>[number];
@@ -86,7 +87,7 @@ export function listSources(view: StateView, reader: Reader): readonly Source[] 
 /** The nearest job whose files the reader lacks, because its optional sources end there. */
 export function findCut(view: StateView, reader: Reader): ChainCut | undefined {
   const cuts: ChainCut[] = [];
-  const reached = walk(view, reader, new Set(), (cut) => cuts.push(cut));
+  const reached = walk(view, reader, new Set(), { onCut: (cut) => cuts.push(cut) });
   const ids = new Set(reached.map(({ job }) => job.id));
   return cuts.find(({ job }) => listJobs(view, job).some((id) => !ids.has(id)));
 }
@@ -96,7 +97,10 @@ export function listRepeated(view: StateView, { follows = [] }: SpecSummary): re
   return follows.flatMap(({ job, isContinued }) => (isContinued && view.array(job) ? job : []));
 }
 
-/** The sources of all these jobs, each with the oldest one that has it. It takes linear time, also for one long chain. */
+/**
+ * The sources of all these jobs, each with the oldest one that has it. It takes linear time, also for one long chain.
+ * It may leave out tasks without a record of their own, which have no files.
+ */
 export function* mapSources(
   view: StateView,
   readers: readonly (Reader & Pick<JobSummary, "id">)[],
@@ -108,7 +112,8 @@ export function* mapSources(
   for (const group of alike.values()) {
     const seen = new Set<string>();
     for (const reader of group)
-      for (const { job, isSource } of walk(view, reader, seen)) if (isSource) yield [job.id, reader.id];
+      for (const { job, isSource } of walk(view, reader, seen, { isSample: true }))
+        if (isSource) yield [job.id, reader.id];
   }
 }
 
@@ -117,7 +122,7 @@ export function whyChainIsBroken(view: StateView, reader: Reader): string | null
   const { copiedFrom: own = "", copied, code } = reader.spec;
   const tasks = new Map<JobId, number>();
   const byTask = new Set(reader.spec.follows?.filter((link) => link.byTask).map(({ job }) => job));
-  for (const { job, isSource, isOptional, whole } of walk(view, reader, new Set())) {
+  for (const { job, isSource, isOptional, whole } of walk(view, reader, new Set(), { isSample: true })) {
     const { copiedFrom: other } = job.spec;
     const mayLeaveFiles = !isTerminal(job.state) || hasResults(view, job);
     if (
@@ -149,6 +154,12 @@ interface Reached extends Source {
   readonly whole: JobId | undefined;
 }
 
+interface WalkOptions {
+  readonly onCut?: (cut: ChainCut) => void;
+  /** Of an array, it visits only `sampleTasks`. */
+  readonly isSample?: true;
+}
+
 interface Route {
   readonly id: JobId;
   readonly isOptional: boolean;
@@ -167,7 +178,7 @@ function* walk(
   view: StateView,
   reader: Reader,
   seen: Set<string>,
-  onCut?: (cut: ChainCut) => void,
+  { onCut, isSample }: WalkOptions = {},
 ): Generator<Reached> {
   if (reader.spec.copiedFrom === undefined || reader.spec.orderOnly) return;
   const [required, optional]: [Route[], Route[]] = [[], []];
@@ -201,7 +212,9 @@ function* walk(
       }
       if (array !== undefined && !how.isInput && !isSourceOf(reader, array))
         addEarlier(array.spec, false, isOptional);
-      else if (job === undefined) for (const task of listJobs(view, id)) add({ id: task, ...how, whole: id });
+      else if (job === undefined)
+        for (const task of array && isSample ? sampleTasks(view, array) : listJobs(view, id))
+          add({ id: task, ...how, whole: id });
       for (const repeated of array ? listRepeated(view, array.spec) : []) add({ id: repeated, ...how });
       if (job === undefined) continue;
       const isSource = isWanted(job, how);
