@@ -154,13 +154,15 @@ export class Replica {
 }
 
 /** Notes each new leader. */
-function followLead(store: Store, directory: Directory, events: EventTrail, now: () => number): () => void {
-  let term = 0;
-  return store.onLeadership((leadership) => {
-    const leader = leadership.leader === null ? undefined : directory.byNumber(leadership.leader);
-    if (leader === undefined || leadership.term === term) return;
-    ({ term } = leadership);
-    events.note([eventOfLead(nodeId(leader.name), term, store.view().version, now())]);
+function followLead(
+  store: RaftStore,
+  directory: Directory,
+  events: EventTrail,
+  now: () => number,
+): () => void {
+  return store.onNewLeader(({ leader, term, index }) => {
+    const name = directory.byNumber(leader)?.name;
+    if (name !== undefined) events.note([eventOfLead(nodeId(name), term, index, now())]);
   });
 }
 

@@ -16,6 +16,8 @@ export interface ApplierOptions {
   readonly applyChange: (change: Change) => ChangeOutcome;
   /** Called after the entry at this index has changed the membership. */
   readonly onConfState: (index: number, confState: ConfState) => void;
+  /** Called for the empty entry with which a leader begins its term. */
+  readonly onTerm: (index: number, term: number) => void;
   /** What earlier runs have applied and stored. */
   readonly stored: AppliedPoint;
 }
@@ -49,6 +51,7 @@ export class Applier {
     if (change !== null) return this.#applyConfChange(index, term, change);
     // The first entry of a term is empty.
     const isCommand = data.length > 0;
+    if (!isCommand && term > this.#applied.term) this.#options.onTerm(index, term);
     const command = { index, term, data: data.subarray(PROPOSAL_ID_BYTES) };
     const result = isCommand ? this.#options.apply(command) : undefined;
     this.#applied = { index, term, confState: this.#applied.confState };

@@ -42,6 +42,7 @@ export class RaftDriver {
   readonly #identification: Identification;
   readonly #failover: FailoverHint;
   readonly #appliedListeners = new Set<(index: number) => void>();
+  readonly #termListeners = new Set<(index: number, term: number) => void>();
   #phase: "replaying" | "running" | "ended" = "replaying";
   #failure: Error | null = null;
   #stopTicks: () => void = () => {};
@@ -102,6 +103,9 @@ export class RaftDriver {
       heldFrom: () => holds.heldFrom(),
       onApplied: (index) => {
         for (const listener of this.#appliedListeners) listener(index);
+      },
+      onTerm: (index, term) => {
+        for (const listener of this.#termListeners) listener(index, term);
       },
       onFatal: (error) => this.#fail(error),
       silent: () => this.#identification.silent,
@@ -290,6 +294,11 @@ export class RaftDriver {
   onApplied(listener: (index: number) => void): () => void {
     this.#appliedListeners.add(listener);
     return () => this.#appliedListeners.delete(listener);
+  }
+
+  /** Calls `listener` with the first entry of each term, between the commands before and after it. */
+  onTerm(listener: (index: number, term: number) => void): void {
+    this.#termListeners.add(listener);
   }
 
   /** Stops the member and waits for the write in flight. Proposals in flight reject with `unknown-outcome`. */

@@ -25,6 +25,7 @@ export interface LoopOptions {
   /** Sends the snapshot that this MsgSnap names. The result is reported with `reportSnapshot`. */
   readonly sendSnapshot: (message: Message) => void;
   readonly onApplied: (index: number) => void;
+  readonly onTerm: (index: number, term: number) => void;
   /** Whether peers refuse this member because its store has lost votes or acknowledgements. */
   readonly silent: () => boolean;
   readonly onFatal: (error: Error) => void;

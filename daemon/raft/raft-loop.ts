@@ -82,6 +82,7 @@ export class RaftLoop {
         this.#storage.membershipChanged(index);
         this.#observeMembership(index, confState);
       },
+      onTerm: options.onTerm,
       stored: applied,
     });
   }

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { canonicalState } from "../../state/digest.ts";
 import { MemoryNetwork } from "../raft/testing/memory-transport.ts";
 import { TestClock } from "../raft/testing/test-clock.ts";
-import { RaftStore } from "./raft-store.ts";
+import { RaftStore, type NewLeader } from "./raft-store.ts";
 import { storeContract, tokenCommand } from "./testing/store-contract.ts";
 
 const TIMING = { tickMs: 10, electionTicks: 10, heartbeatTicks: 2 };
@@ -125,6 +125,26 @@ describe("RaftStore", () => {
     for (const store of stores.values()) await store.readBarrier();
     const states = [...stores.values()].map((store) => canonicalState(store.view()));
     expect(new Set(states).size).toBe(1);
+  });
+
+  it("tells of a new leader after all earlier commands, also on a member that lagged", async () => {
+    const old = await leader();
+    const oldId = old.leadership().leader!;
+    const [ahead = 0, behind = 0] = MEMBERS.filter((member) => member !== oldId);
+    for (const store of stores.values()) await store.readBarrier();
+    const told = [ahead, behind].map((id) => {
+      const [store, all] = [stores.get(id)!, [] as (NewLeader & { tokens: number })[]];
+      store.onNewLeader((one) => all.push({ ...one, tokens: store.view().tokens.size }));
+      return all;
+    });
+    network.partition([behind], [oldId, ahead]);
+    for (let nth = 0; nth < 3; nth++) await old.propose(tokenCommand(nth));
+    const index = old.lastIndex() + 1;
+    network.heal();
+    network.partition([oldId], [ahead, behind]);
+    const expected = { leader: ahead, tokens: 3, index: expect.toSatisfy((at: number) => at >= index) };
+    await vi.waitFor(() => expect(told.map(([first]) => first)).toMatchObject([expected, expected]));
+    expect(told[0]?.[0]).toEqual(told[1]?.[0]);
   });
 
   it("reports an unknown outcome for a proposal that takes too long", async () => {

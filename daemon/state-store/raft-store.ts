@@ -20,6 +20,13 @@ import type { Leadership, MemberChange, MemberProgress, Members, Store, StoreErr
 
 const MIGRATE_AGAIN_MS = 100;
 
+export interface NewLeader {
+  readonly leader: number;
+  readonly term: number;
+  /** The index of the first entry of its term. */
+  readonly index: number;
+}
+
 /**
  * The store over raft. Commands are JSON entries in the log, and every member applies them to its own copy of the
  * state.
@@ -30,6 +37,9 @@ export class RaftStore implements Store {
   readonly #environment: Environment;
   readonly #watchers = new Listeners<[]>();
   readonly #leadershipListeners = new Listeners<[Leadership]>();
+  readonly #newLeaderListeners = new Listeners<[NewLeader]>();
+  /** The known leaders of the terms whose first entry is not applied yet. */
+  readonly #leaders = new Map<number, number>();
   #leadership: Leadership = { leads: false, term: 0, leader: null };
   #isMigrating = false;
   #isStopped = false;
@@ -40,6 +50,7 @@ export class RaftStore implements Store {
     this.#driver = driver;
     this.#environment = environment;
     driver.onApplied(() => this.#notifyLater());
+    driver.onTerm((index, term) => this.#beginTerm(index, term));
     driver.onStatus((status) => this.#noteStatus(status));
     this.#noteStatus(driver.memberStatus());
   }
@@ -91,6 +102,14 @@ export class RaftStore implements Store {
 
   onLeadership(listener: (leadership: Leadership) => void): () => void {
     return this.#leadershipListeners.add(listener);
+  }
+
+  /**
+   * Calls `listener` at the same place among the commands on every member, however far it lagged at the election. It
+   * leaves out a leader that this member never heard. The listener must not propose.
+   */
+  onNewLeader(listener: (leader: NewLeader) => void): () => void {
+    return this.#newLeaderListeners.add(listener);
   }
 
   members(): Members {
@@ -167,7 +186,16 @@ export class RaftStore implements Store {
     });
   }
 
+  #beginTerm(index: number, term: number): void {
+    // The status is published only at the end of a turn.
+    const now = this.#driver.position();
+    const leader = (now.term === term ? now.leader : null) ?? this.#leaders.get(term);
+    for (const known of this.#leaders.keys()) if (known <= term) this.#leaders.delete(known);
+    if (leader !== undefined) this.#newLeaderListeners.notify({ leader, term, index });
+  }
+
   #noteStatus({ leadsWithAppliedNoop, term, leader }: MemberStatus): void {
+    if (leader !== null) this.#leaders.set(term, leader);
     const mustMigrate = leadsWithAppliedNoop && needsMigration(this.view());
     if (mustMigrate) this.#migrate();
     const before = this.#leadership;

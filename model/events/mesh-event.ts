@@ -76,11 +76,8 @@ export function isLater(id: string, than: string): boolean {
   return index > thanIndex || (index === thanIndex && place > thanPlace);
 }
 
-/** @param version the index of the newest command that the voter knew then */
-export function eventOfLead(leader: NodeId, term: number, version: number, at: number): MeshEvent {
-  // No command causes it, so it comes after all events of the newest one.
-  const id = `${version}.${PLACE_OF_LEAD_MIN + term}`;
-  return { id, at, kind: "mesh.leader", nodes: [leader], text: `${leader} leads the mesh (term ${term})` };
+/** @param index that of the first entry of the term, which is no command and so has no other event */
+export function eventOfLead(leader: NodeId, term: number, index: number, at: number): MeshEvent {
+  const text = `${leader} leads the mesh (term ${term})`;
+  return { id: `${index}.0`, at, kind: "mesh.leader", nodes: [leader], text };
 }
-
-const PLACE_OF_LEAD_MIN = 1_000_000;

@@ -5,6 +5,9 @@ import type { Connection } from "../connection.ts";
 
 const POLL_MS = 1_000;
 
+/** After a reply with this many events, more may wait. */
+const EVENTS_MAX = 1_000;
+
 /** Which events; all that are given must fit. */
 export interface EventsOptions {
   /** A job, or an array with its members. */
@@ -35,7 +38,8 @@ export function eventCalls(connection: Connection): EventCalls {
       const isOver = (): boolean => signal?.aborted === true;
       while (!isOver()) {
         yield* events;
-        await setTimeout(POLL_MS, null, signal === undefined ? {} : { signal }).catch(() => null);
+        if (events.length < EVENTS_MAX)
+          await setTimeout(POLL_MS, null, signal === undefined ? {} : { signal }).catch(() => null);
         if (!isOver()) ({ events, newest } = await ask(rest, newest));
       }
     },

@@ -20,12 +20,24 @@ export const listEventsOf =
     const view = (await freshStore(context)).view();
     const isSeen = seenBy(user);
     const all = trail.all();
-    const limit = request.limit > 0 ? Math.min(request.limit, EVENTS_MAX) : EVENTS_MAX;
-    const found = withoutHiddenNodes(all, Visibility.forUser(view, user))
-      .filter((event) => isSeen(event.workspace) && isWanted(event, request))
-      .slice(-limit);
-    return { events: found.map(present), newest: all.at(-1)?.id ?? "" };
+    const found = withoutHiddenNodes(all, Visibility.forUser(view, user)).filter(
+      (event) => isSeen(event.workspace) && isWanted(event, request),
+    );
+    return pageOfEvents(found, request, all.at(-1)?.id ?? "");
   };
+
+/** A follower gives `after` and no limit. It gets the oldest events, so that it misses none when many come at once. */
+export function pageOfEvents(
+  found: readonly MeshEvent[],
+  { after, limit }: Pick<ListEventsRequest__Output, "after" | "limit">,
+  newest: string,
+): ListEventsReply {
+  if (after === "" || limit > 0) {
+    const count = limit > 0 ? Math.min(limit, EVENTS_MAX) : EVENTS_MAX;
+    return { events: found.slice(-count).map(present), newest };
+  }
+  return { events: found.slice(0, EVENTS_MAX).map(present), newest: found[EVENTS_MAX - 1]?.id ?? newest };
+}
 
 /** Events outlast machines and pools, so the events themselves must tell whose machine a node was. */
 function withoutHiddenNodes(events: readonly MeshEvent[], visibility: Visibility): readonly MeshEvent[] {
