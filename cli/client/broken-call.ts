@@ -1,4 +1,5 @@
 import { status } from "@grpc/grpc-js";
+import { MESSAGE_BYTES_MAX } from "../../proto/message-size.ts";
 import { ApiError, type ApiErrorCode } from "./api-error.ts";
 import { callFaultOf, type CallFault } from "./connect-fault.ts";
 
@@ -47,6 +48,13 @@ export function callErrorOf(error: unknown, shape: "unary" | "stream"): unknown 
     case "INTERNAL":
       return shape === "stream" || isTransportLoss(details)
         ? new BrokenCall(code, details)
+        : new ApiError(code, details);
+    case "RESOURCE_EXHAUSTED":
+      return details.startsWith("Attempted to send message")
+        ? new ApiError(
+            "INVALID_ARGUMENT",
+            `the request has more than ${MESSAGE_BYTES_MAX / 2 ** 20} MiB, the limit, and was not sent: give fewer jobs at once, or move large variables and secrets into files`,
+          )
         : new ApiError(code, details);
     case "UNIMPLEMENTED":
       return new ApiError(

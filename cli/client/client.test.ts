@@ -42,6 +42,17 @@ const leaderless: Partial<ApiHandlers> = {
 };
 
 describe("a call", () => {
+  it("that is too large names its limit, and is not sent", async () => {
+    const connected = await client([(await start({})).address]);
+    const text = "x".repeat(1_000_000);
+    await expect(connected.submitAll(Array.from({ length: 5 }, () => ({ jobFile: text })))).rejects.toThrow(
+      /^the job files total 4\.8 MiB.* at most 3 MiB; submit them in parts/,
+    );
+    await expect(connected.submit("command: ls", { secrets: { A: text.repeat(5) } })).rejects.toThrow(
+      "the request has more than 4 MiB, the limit",
+    );
+  });
+
   it("goes to a daemon of the mesh", async () => {
     const { address } = await start({
       GetJob: (call, reply) => reply(null, job({ id: call.request.jobId })),

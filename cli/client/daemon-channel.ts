@@ -3,6 +3,7 @@ import { createSecureContext } from "node:tls";
 import * as grpc from "@grpc/grpc-js";
 import type { ApiClient } from "../../proto/gen/gpumesh/v1/Api.ts";
 import { loadApi } from "../../proto/load.ts";
+import { MESSAGE_BYTES_MAX } from "../../proto/message-size.ts";
 import { noteReach, reachedForMs } from "../../runtime/channel-reach.ts";
 import { parseAddress } from "../../model/text/address.ts";
 import type { ClientContext } from "./context.ts";
@@ -40,6 +41,7 @@ const WINDOW_BYTES = 262_144;
  */
 const CHANNEL_OPTIONS: grpc.ClientOptions = {
   "grpc.ssl_target_name_override": "daemon.gpumesh",
+  "grpc.max_send_message_length": MESSAGE_BYTES_MAX,
   "grpc.max_receive_message_length": REPLY_BYTES_MAX,
   "grpc-node.flow_control_window": WINDOW_BYTES,
   "grpc.keepalive_time_ms": 10_000,

@@ -75,11 +75,15 @@ function faultsOfUnion(
   form: FileForm,
 ): readonly Fault[] {
   const meant = issue.errors.find((issues) =>
-    issues.every((inner) => inner.path.length > 0 || inner.code === "unrecognized_keys"),
+    issues.every((inner) => inner.path.length > 0 || inner.code === "unrecognized_keys" || isTooLong(inner)),
   );
   if (meant !== undefined) return meant.flatMap((inner) => faultsOf(inner, path, document, form));
   const found = describeFound(valueAt(document, path), path);
   return [{ path: pathText(path), found, allowed: issue.message }];
+}
+
+function isTooLong(issue: z.core.$ZodIssue): boolean {
+  return issue.code === "too_big" && issue.origin === "array";
 }
 
 /** @param known the property names of that place, separated by commas: the message of `record` */

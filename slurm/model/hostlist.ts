@@ -1,7 +1,17 @@
+import { LIST_ENTRIES_MAX } from "../../jobfile/limits.ts";
 import { SlurmError } from "./getopt.ts";
 
 const HOSTS_MAX = 65_536;
 const HOST_LENGTH_MAX = 255;
+
+/** `expandHostlist` for the nodes that a job names or excludes. */
+export function expandNodeList(list: string): readonly string[] {
+  const nodes = expandHostlist(list);
+  if (nodes.length <= LIST_ENTRIES_MAX) return nodes;
+  throw new SlurmError(
+    `${list.slice(0, 200)} stands for ${nodes.length} nodes, but a job can name or exclude at most ${LIST_ENTRIES_MAX}; choose its nodes by pool or label instead`,
+  );
+}
 
 /** The hosts of a list such as `a[08-10],b,10.0.0.4`. Throws a SlurmError. */
 export function expandHostlist(list: string): readonly string[] {

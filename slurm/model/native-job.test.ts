@@ -111,6 +111,12 @@ describe("directives", () => {
     expect(nativeJob(script, 0)).toHaveProperty("nodes", 2);
   });
 
+  it("names the limit on a list of nodes", () => {
+    expect(() => nativeJob(scriptWith("-x n[1-60000]"), 0)).toThrow(
+      "n[1-60000] stands for 60000 nodes, but a job can name or exclude at most 1000",
+    );
+  });
+
   it("refuses the directives of PBS, which Slurm would follow, unless they are to be ignored", () => {
     expect(() => nativeJob(scriptWith("-N2\n#PBS -J 1-9"), 0)).toThrow("--ignore-pbs");
     expect(nativeJob(scriptWith("--ignore-pbs\n#PBS -J 1-9"), 0)).not.toHaveProperty("array");

@@ -14,7 +14,7 @@ import type { PlannedScript } from "./container/job-container.ts";
 import { DEPENDENCY_FORMAT, parseDependencies, SINGLETON } from "./dependencies.ts";
 import { SlurmError } from "./getopt.ts";
 import { readGpuBinding } from "./gpu-binding.ts";
-import { expandHostlist } from "./hostlist.ts";
+import { expandNodeList } from "./hostlist.ts";
 import { INSTANT_FORMATS, parseSlurmInstant } from "./instant.ts";
 import { nativeName } from "./job-name.ts";
 import type { Options } from "./options.ts";
@@ -72,7 +72,7 @@ export function nativeJob(script: PlannedScript, now: number, labels: KnownLabel
 /** The properties that say where and when a job runs. Throws a SlurmError. */
 export function queueProperties(options: Options, now: number, labels: KnownLabels) {
   const [only, except] = ["nodelist", "exclude"].map((name) =>
-    given(options.text(name) || undefined, expandHostlist),
+    given(options.text(name) || undefined, expandNodeList),
   );
   const seconds = options.parsed("time", parseTimeLimit, TIME_FORMATS) ?? Infinity;
   const [begin, deadline] = ["begin", "deadline"].map((name) => {

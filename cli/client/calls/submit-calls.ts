@@ -5,6 +5,8 @@ import type { SubmitJobReply__Output } from "../../../proto/gen/gpumesh/v1/Submi
 import type { UploadedData__Output as UploadedData } from "../../../proto/gen/gpumesh/v1/UploadedData.ts";
 import type { UploadedEnvironment__Output as UploadedEnvironment } from "../../../proto/gen/gpumesh/v1/UploadedEnvironment.ts";
 import type { Fault } from "../../../model/fault.ts";
+import { whySubmitIsTooLarge } from "../../../model/job/submit-size.ts";
+import { ApiError } from "../api-error.ts";
 import type { Connection } from "../connection.ts";
 import { defined } from "../../../model/defined.ts";
 
@@ -111,6 +113,7 @@ export function submitCalls(connection: Connection): SubmitCalls {
       return submitted(reply);
     },
     async submitAll(jobs) {
+      checkSize(jobs);
       const request = {
         jobs: jobs.map(({ requestId = randomUUID(), ...job }) => ({ requestId, ...job })),
       };
@@ -120,6 +123,7 @@ export function submitCalls(connection: Connection): SubmitCalls {
       );
     },
     async dryRun(request) {
+      if ("submitJobs" in request) checkSize(request.submitJobs.jobs);
       const { jobs } = await connection.unary("dryRun", request);
       return jobs.map(({ faults }) => faults);
     },
@@ -146,6 +150,11 @@ export function submitCalls(connection: Connection): SubmitCalls {
       return JSON.parse(reply.schemaJson) as Record<string, unknown>;
     },
   };
+}
+
+function checkSize(jobs: readonly { readonly jobFile: string }[]): void {
+  const why = whySubmitIsTooLarge(jobs);
+  if (why !== null) throw new ApiError("INVALID_ARGUMENT", why);
 }
 
 function submitted({ jobId, faults, warning }: SubmitJobReply__Output): Submitted {

@@ -8,7 +8,7 @@ import { beginTimeAllowed, parseBeginTime } from "../../../model/text/begin-time
 import { formatInstant } from "../../../model/text/instant.ts";
 import { parsePriority, PRIORITY_ALLOWED } from "../../../model/text/priority.ts";
 import { SlurmError } from "../../../slurm/model/getopt.ts";
-import { expandHostlist } from "../../../slurm/model/hostlist.ts";
+import { expandNodeList } from "../../../slurm/model/hostlist.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { parseSpan } from "../../output/times.ts";
 import { wholeNumber } from "../whole-number.ts";
@@ -37,7 +37,7 @@ export function addSecret(word: string, earlier?: readonly string[]): readonly s
 
 export function addNodes(list: string, earlier: readonly string[] = []): readonly string[] {
   try {
-    return [...earlier, ...expandHostlist(list)];
+    return [...earlier, ...expandNodeList(list)];
   } catch (error) {
     throw error instanceof SlurmError ? new CliError(error.message, EXIT.usage) : error;
   }

@@ -1,4 +1,5 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { whySubmitIsTooLarge } from "../../../model/job/submit-size.ts";
 import { status } from "@grpc/grpc-js";
 import { jobFileJsonSchema } from "../../../jobfile/schema/job-file-schema.ts";
 import { faultBesideComponents } from "../../../jobfile/components/component-rules.ts";
@@ -49,12 +50,6 @@ import { joinWarnings, warnOfMissingChain } from "./warnings.ts";
 import { SourcePinner } from "./data-sources.ts";
 import { parseJobSource } from "../../../model/data/job-source.ts";
 
-const BATCH_JOBS_MAX = 1_000;
-/**
- * The most bytes of job files (UTF-8) in one call. With the rest of the message they stay below the mesh's
- * `messageBytesMax`.
- */
-const BATCH_BYTES_MAX = 3 * 1024 * 1024;
 /** So much text is parsed in a few milliseconds. Then the daemon's other work has a turn. */
 const PARSED_BYTES_PER_TURN = 8 * 1024;
 
@@ -121,11 +116,8 @@ type Verdict = ParsedJob | Faults;
 function checkBatch(jobs: readonly SubmitJobRequest__Output[]): void {
   const refused = (why: string): CallError => new CallError(status.INVALID_ARGUMENT, why);
   if (jobs.length === 0) throw refused("the request has no jobs; give at least 1");
-  if (jobs.length > BATCH_JOBS_MAX)
-    throw refused(`too many jobs (${jobs.length}) for one call; give at most ${BATCH_JOBS_MAX}`);
-  const bytes = jobs.reduce((sum, { jobFile }) => sum + Buffer.byteLength(jobFile), 0);
-  if (bytes > BATCH_BYTES_MAX)
-    throw refused(`the job files total ${bytes} bytes; give at most ${BATCH_BYTES_MAX} in one call`);
+  const tooLarge = whySubmitIsTooLarge(jobs);
+  if (tooLarge !== null) throw refused(tooLarge);
   for (const { requestId } of jobs) checkRequestId(requestId);
   if (new Set(jobs.map(({ requestId }) => requestId)).size < jobs.length)
     throw refused("two jobs in the call have the same request_id; each must be unique");

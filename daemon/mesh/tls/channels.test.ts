@@ -1,4 +1,5 @@
 import { createServer, type Server, type Socket } from "node:net";
+import { MESSAGE_BYTES_MAX } from "../../../proto/message-size.ts";
 import { createServer as createTlsServer } from "node:tls";
 import { connectivityState } from "@grpc/grpc-js";
 import { afterEach, beforeAll, describe, expect, it, vi } from "vitest";
@@ -10,7 +11,6 @@ import {
   ChannelError,
   channelErrorOf,
   fetchAuthority,
-  MESSAGE_BYTES_MAX,
   openChannel,
   openJoiningChannel,
   watchConnecting,

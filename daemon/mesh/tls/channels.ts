@@ -12,6 +12,7 @@ import { ABORTABLE_DNS } from "../../../runtime/abortable-dns.ts";
 import { unbroken } from "../../../runtime/certificate-chain.ts";
 import { noteReach } from "../../../runtime/channel-reach.ts";
 import { identityOf, spkiDigestOf, type Identity } from "../../security/ca.ts";
+import { MESSAGE_BYTES_MAX } from "../../../proto/message-size.ts";
 import type { Credentials } from "../../security/credentials-store.ts";
 import { ANY_DAEMON_SERVER_NAME, daemonServerName } from "../../security/identity.ts";
 import { REDIAL } from "../dial-policy.ts";
@@ -22,9 +23,6 @@ export { watchConnecting } from "./channels-watch.ts";
 
 /** The server name (SNI) that selects the joining endpoint. No certificate contains it. */
 export const JOIN_SERVER_NAME = "join.gpumesh";
-
-/** The size limit of a message, in both directions. Larger data travels in chunks. */
-export const MESSAGE_BYTES_MAX = 4 * 1024 * 1024;
 
 const KEEPALIVE_TIME_MS = 10_000;
 const KEEPALIVE_TIMEOUT_MS = 5_000;

@@ -46,3 +46,13 @@ it("a variable that --env takes from the shell is a secret, whatever an env file
   expect(flags).toMatchObject({ env: ["EMPTY=", "A=1"], secret: ["TOKEN"], fromEnvFiles: [] });
   expect(envFiles?.values.get("TOKEN")?.template).toEqual(["a${b}"]);
 });
+
+it("names the limit on variables, in an env file and in a job file", async () => {
+  const names = Array.from({ length: 1_500 }, (_, nth) => `V${nth}`);
+  await expect(submit("", names.map((name) => `${name}=x`).join("\n"))).rejects.toThrow(
+    /^--env-file: too many variables \(1500\).* at most 1000;/,
+  );
+  expect(parseJobFile(`command: ls\nsecrets: [${names.join()}]`)).toMatchObject({
+    faults: [{ path: "secrets", allowed: "a list of at most 1000 entries" }],
+  });
+});

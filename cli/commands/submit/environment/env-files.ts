@@ -1,4 +1,5 @@
 import { realpathSync, statSync } from "node:fs";
+import { LIST_ENTRIES_MAX } from "../../../../jobfile/limits.ts";
 import { canonical } from "../../../../jobfile/canonical.ts";
 import type { Source } from "../../../../jobfile/references/resolver.ts";
 import { environmentName } from "../../../../jobfile/schema/resource-schema.ts";
@@ -43,6 +44,11 @@ export async function readEnvFiles<Flags extends EnvFileFlags>(
   const { empty = [], hidden = [] } = Object.groupBy(values, ([, { template }]) =>
     template?.every((piece) => piece === "") ? "empty" : "hidden",
   );
+  if (hidden.length + secret.length > LIST_ENTRIES_MAX)
+    throw new CliError(
+      `--env-file: too many variables (${hidden.length + secret.length}): each becomes a secret, and a job has at most ${LIST_ENTRIES_MAX}; remove those that the job does not need, or let its command read the file`,
+      EXIT.usage,
+    );
   const files = envFile.filter((path) => path !== "-").map((path) => callerPath(cli, path));
   const paths = files.filter((path) => statSync(path).isFile()).map((path) => realpathSync.native(path));
   return [
