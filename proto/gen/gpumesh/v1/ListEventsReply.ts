@@ -8,7 +8,7 @@ export interface ListEventsReply {
    */
   'events'?: (_gpumesh_v1_Event)[];
   /**
-   * The id of the newest event of the mesh, whatever was asked for.
+   * The id of the newest event of the mesh, whatever was asked for. If the reply has the oldest 1000, that of its last.
    */
   'newest'?: (string);
 }
@@ -19,7 +19,7 @@ export interface ListEventsReply__Output {
    */
   'events': (_gpumesh_v1_Event__Output)[];
   /**
-   * The id of the newest event of the mesh, whatever was asked for.
+   * The id of the newest event of the mesh, whatever was asked for. If the reply has the oldest 1000, that of its last.
    */
   'newest': (string);
 }

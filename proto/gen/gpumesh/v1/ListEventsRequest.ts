@@ -14,11 +14,11 @@ export interface ListEventsRequest {
    */
   'sinceMs'?: (number | string | Long);
   /**
-   * Only events after the one with this id. Ask again with the newest id to follow them.
+   * Only events after the one with this id. To follow events, ask again with the reply's `newest`.
    */
   'after'?: (string);
   /**
-   * The most events, the newest ones; 0 means 1000, which is also the most.
+   * The most events, the newest ones; at most 1000. 0 means 1000, and with `after` the oldest 1000.
    */
   'limit'?: (number);
   /**
@@ -40,11 +40,11 @@ export interface ListEventsRequest__Output {
    */
   'sinceMs': (number);
   /**
-   * Only events after the one with this id. Ask again with the newest id to follow them.
+   * Only events after the one with this id. To follow events, ask again with the reply's `newest`.
    */
   'after': (string);
   /**
-   * The most events, the newest ones; 0 means 1000, which is also the most.
+   * The most events, the newest ones; at most 1000. 0 means 1000, and with `after` the oldest 1000.
    */
   'limit': (number);
   /**
