@@ -24,6 +24,8 @@ export interface JobsOptions {
     readonly command?: string;
   };
   readonly fold?: boolean;
+  /** Lets the mesh leave `specJson` and `secrets` empty. */
+  readonly withoutSpec?: boolean;
 }
 
 const PAGE_JOBS_MAX = 1_000;
@@ -31,7 +33,7 @@ const PAGE_JOBS_MAX = 1_000;
 /** See `Mesh.jobPages`. */
 export async function* jobPages(
   connection: Connection,
-  { states = [], limit = Infinity, array = 0, sweep = 0, upTo, filter, fold }: JobsOptions = {},
+  { states = [], limit = Infinity, array = 0, sweep = 0, upTo, filter, fold, withoutSpec }: JobsOptions = {},
 ): AsyncGenerator<JobList, void> {
   let [left, cursor, more] = [limit, upTo === undefined ? 0 : upTo + 1, 0];
   const matches = matchNames(filter?.namePatterns);
@@ -44,6 +46,7 @@ export async function* jobPages(
       cursor,
       ...(filter && { filter }),
       ...(fold && { fold }),
+      ...(withoutSpec && { withoutSpec }),
     };
     const page = await connection.unary("listJobs", request);
     // Only the first and the last page count the jobs that follow.

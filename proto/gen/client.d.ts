@@ -3993,6 +3993,8 @@ interface JobsOptions {
     readonly command?: string;
   };
   readonly fold?: boolean;
+  /** Lets the mesh leave `specJson` and `secrets` empty. */
+  readonly withoutSpec?: boolean;
 }
 interface TerminalSize {
   readonly rows: number;

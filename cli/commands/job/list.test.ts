@@ -34,6 +34,14 @@ it.each([
   expect([stdout.match(/fit|score|plot/g)?.join(), stderr]).toEqual([names, ""]);
 });
 
+it("asks for the jobs' specs only as JSON", async () => {
+  const asked: unknown[] = [];
+  await bench.stopServer();
+  await bench.serve({ ListJobs: ({ request }, reply) => (asked.push(request.withoutSpec), reply(null, {})) });
+  for (const output of ["table", "json"]) await bench.run(["ps", "--array", "7", "-o", output]);
+  expect(asked).toEqual([true, undefined]);
+});
+
 it.each([
   ["ps --limit 7 --limit 8 --limit=9", /^warning: --limit takes one value.*the last one\n$/],
   ["job list -o json --output table", /--output .*the last one/],

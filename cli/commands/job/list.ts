@@ -99,8 +99,9 @@ export async function showJobs(
     const { jobs, ...counts } = withOlder(summaries, others);
     return { text: summaryTable(jobs, width), ...counts };
   }
-  const list = await mesh.jobs(asked);
-  const { jobs, ...counts } = withOlder(list, second && list.more > 0 ? await mesh.jobs(second) : null);
+  const listRows = (options: JobsOptions) => mesh.jobs({ ...options, withoutSpec: true });
+  const list = await listRows(asked);
+  const { jobs, ...counts } = withOlder(list, second && list.more > 0 ? await listRows(second) : null);
   return { text: jobTable(jobs, Date.now(), width), ...counts };
 }
 

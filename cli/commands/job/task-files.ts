@@ -71,7 +71,7 @@ async function findTasks(mesh: Mesh, id: number): Promise<readonly Job[] | null>
   };
   const job = await mesh.job(id).catch(unlessUnknown);
   if (job === null ? (await mesh.sweep(id).catch(unlessUnknown)) === null : job.array === null) return null;
-  const { jobs } = await mesh.jobs(job === null ? { sweep: id } : { array: id });
+  const { jobs } = await mesh.jobs({ ...(job === null ? { sweep: id } : { array: id }), withoutSpec: true });
   return jobs.toSorted((a, b) => a.id - b.id);
 }
 

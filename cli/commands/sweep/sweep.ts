@@ -84,7 +84,11 @@ function addShowCommand(group: Command, bind: Bind): void {
     return withMesh(cli, options, async (mesh) => {
       const id = await sweepNamed(mesh, word);
       const sweep = await mesh.sweep(id, { ranked: limit });
-      const { jobs: trials, more } = await mesh.jobs({ sweep: id, limit });
+      const { jobs: trials, more } = await mesh.jobs({
+        sweep: id,
+        limit,
+        withoutSpec: options.output === "table",
+      });
       const shown = (await bestFirst(mesh, sweep, trials)).slice(0, limit);
       await present(cli, options, { sweep, trials, more }, () => describeSweep(sweep, shown));
       if (more > 0) note(cli, `Showing ${shown.length} of ${shown.length + more} trials: add --limit all`);

@@ -107,6 +107,18 @@ describe("list", () => {
     expect(await list({ cursor: Number(first.cursor) })).toMatchObject({ ids: ids.slice(2), more: 0 });
   });
 
+  it("leaves out the specs of jobs, arrays and tasks if asked, and nothing else", async () => {
+    await submit("request-1");
+    const array = await submit("request-2", "{command: ls, array: 1-3}");
+    for (const arrayId of [0, array]) {
+      const { jobs = [] } = await list({ arrayId });
+      expect(jobs[0]?.specJson).toContain("ls");
+      expect((await list({ arrayId, withoutSpec: true })).jobs).toEqual(
+        jobs.map(({ specJson: _spec, secrets: _secrets, ...rest }) => rest),
+      );
+    }
+  });
+
   it("stops when its caller has left", async () => {
     await submit("request-1");
     const all = { states: [], limit: 0, arrayId: 0, sweepId: 0, cursor: 0 };

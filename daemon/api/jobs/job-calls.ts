@@ -176,7 +176,8 @@ export async function listJobs(
     const one = at(place);
     if (one === undefined || !isListed(one)) continue;
     if (more === 0 && jobs.length < limit) {
-      const job = presentAny(view, "together" in one ? one : ((await store.wholeJob(one)) ?? one), context);
+      const whole = "together" in one ? one : ((await store.wholeJob(one)) ?? one);
+      const job = presentAny(view, whole, context, request.withoutSpec);
       const listed: Job = { ...job, wait: job.wait ? { ...job.wait, nodes: [] } : null };
       bytes += Buffer.byteLength(JSON.stringify(listed));
       if (bytes <= LIST_BYTES_MAX || jobs.length === 0) {
@@ -241,11 +242,12 @@ export function presentAny(
   view: StateView,
   found: JobSummary | JobArray,
   context: Pick<ApiContext, "now" | "activityOf" | "downloadOf">,
+  withoutSpec = false,
 ): Job {
   const job =
     "together" in found
-      ? presentArray(view, found, context.now())
-      : presentComponents(view, found, (record) => presentRecord(view, record, context));
+      ? presentArray(view, found, context.now(), withoutSpec)
+      : presentComponents(view, found, (record) => presentRecord(view, record, context, withoutSpec));
   return awaitsDownload(found.spec)
     ? { ...job, reason: withDownloadStatus(job.reason ?? "", found.spec, context) }
     : job;
@@ -255,8 +257,9 @@ function presentRecord(
   view: StateView,
   found: JobSummary,
   { now, activityOf }: Pick<ApiContext, "now" | "activityOf">,
+  withoutSpec: boolean,
 ): Job {
-  const own = presentJob(view, withLiveReading(found, activityOf), now());
+  const own = presentJob(view, withLiveReading(found, activityOf), now(), withoutSpec);
   const job = isSidecar(found) ? { ...own, component: { label: nameComponent(found) } } : own;
   const { id, state } = found;
   const live =

@@ -1,12 +1,10 @@
 import { formatIndexes, indexesOf, countIndexes } from "../../../model/index-set.ts";
 import { memberId, type JobArray } from "../../../model/job/job-array.ts";
 import { isTerminal, type JobSummary } from "../../../model/job/job.ts";
-import { toShownSpec } from "../../../model/secrets/hidden-variables.ts";
-import { namesOfSecrets } from "../../../model/secrets/secret.ts";
 import type { Store } from "../../state-store/store.ts";
 import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import { presentInvocation } from "./present-invocation.ts";
-import { presentJob, presentRemoval } from "./present-job.ts";
+import { presentJob, presentRemoval, presentSpec } from "./present-job.ts";
 import { listTaskWarnings, presentWarnings } from "./present-warnings.ts";
 import { presentItems } from "./map-items.ts";
 import { describeGroupExport } from "../../../scheduler/explain/export-status.ts";
@@ -17,11 +15,11 @@ import { defined } from "../../../model/defined.ts";
 type StateView = ReturnType<Store["view"]>;
 
 /** The array as users see it, as `presentJob` does for a job. If no member runs, the next one gives the reason. */
-export function presentArray(view: StateView, array: JobArray, now: number): Job {
+export function presentArray(view: StateView, array: JobArray, now: number, withoutSpec = false): Job {
   const state = stateOfArray(view, array);
   const counts = view.memberCounts(array);
   const next = state === "queued" ? nextOf(view, array) : undefined;
-  const waits = next === undefined ? null : presentJob(view, next, now);
+  const waits = next === undefined ? null : presentJob(view, next, now, true);
   const ofTasks = isTerminal({ kind: state })
     ? listTaskWarnings(view, array)
     : [warnArrayOfStop(view, array.id, now)];
@@ -48,10 +46,9 @@ export function presentArray(view: StateView, array: JobArray, now: number): Job
         : ""),
     wait: waits?.wait ?? null,
     attempts: [],
-    specJson: JSON.stringify(toShownSpec(array.spec)),
+    ...(!withoutSpec && presentSpec(array.spec)),
     toolkit: array.removed === undefined ? array.spec.toolkit.kind : "",
     invocation: presentInvocation(array),
-    secrets: namesOfSecrets(toShownSpec(array.spec)),
     ...presentRemoval(array),
     ...presentWarnings(array.imageWarning, ...ofTasks),
     ...defined({ export: describeGroupExport(view, array.id) }),

@@ -58,11 +58,16 @@ import { findTimeLimit } from "../../../scheduler/explain/components.ts";
 
 type StateView = ReturnType<Store["view"]>;
 
+/** The fields that grow with the number of variables. */
+export function presentSpec(stored: JobSpec): Pick<Job, "specJson" | "secrets"> {
+  const spec = toShownSpec(stored);
+  return { specJson: JSON.stringify(spec), secrets: namesOfSecrets(spec) };
+}
+
 /** The job as users see it at `now` (Unix ms), with the reason for its state in one line. */
-export function presentJob(view: StateView, job: JobSummary, now: number): Job {
+export function presentJob(view: StateView, job: JobSummary, now: number, withoutSpec = false): Job {
   const record = isWholeJob(job) ? job : withBlanks(job);
-  const { state } = record;
-  const spec = toShownSpec(record.spec);
+  const { state, spec } = record;
   const times = timesOf(record);
   const waits = explainWait(view, record.id, now);
   const checkpoint = checkpointStatus(view, record, now);
@@ -84,12 +89,11 @@ export function presentJob(view: StateView, job: JobSummary, now: number): Job {
     reason: waits === null ? reasonOf(view, record, checkpoint) : describeWait(view, record, waits, now),
     wait: waits?.kind === "resources" ? presentWait(waits) : null,
     attempts: attemptsOf(view, record, now),
-    specJson: JSON.stringify(spec),
+    ...(!withoutSpec && presentSpec(spec)),
     toolkit: record.removed === undefined ? spec.toolkit.kind : "",
     invocation: presentInvocation(record),
     checkpoint,
     alternative: writtenNumber(spec, spec.alternative),
-    secrets: namesOfSecrets(spec),
     ...presentRemoval(record),
     ...(record.held && !isTerminal(state) && { heldBy: record.held.by }),
     ...presentPause(view, record),

@@ -224,7 +224,12 @@ function detailsOf(context: ApiContext, view: StateView, { kind, record, state }
       };
     }
     case "array": {
-      const { array = null, reason = "", warning, displayState } = presentArray(view, record, context.now());
+      const {
+        array = null,
+        reason = "",
+        warning,
+        displayState,
+      } = presentArray(view, record, context.now(), true);
       return {
         array,
         ...defined({ warning, displayState }),
@@ -235,7 +240,7 @@ function detailsOf(context: ApiContext, view: StateView, { kind, record, state }
       const member = presentMember(view, record);
       // An array says once why its tasks wait.
       if (!isTerminal(record.state) && member === null) {
-        const { reason = "", warning, displayState } = presentAny(view, record, context);
+        const { reason = "", warning, displayState } = presentAny(view, record, context, true);
         return defined({ reason, warning, displayState });
       }
       const preempted = isTerminal(record.state) ? "" : describePreempted(record);

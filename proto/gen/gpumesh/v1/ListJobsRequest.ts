@@ -31,8 +31,13 @@ export interface ListJobsRequest {
    * listed alone.
    */
   'fold'?: (boolean);
+  /**
+   * Lets the reply leave out `spec_json` and `secrets`, which may be most of it.
+   */
+  'withoutSpec'?: (boolean);
   '_filter'?: "filter";
   '_fold'?: "fold";
+  '_withoutSpec'?: "withoutSpec";
 }
 
 export interface ListJobsRequest__Output {
@@ -63,6 +68,11 @@ export interface ListJobsRequest__Output {
    * listed alone.
    */
   'fold'?: (boolean);
+  /**
+   * Lets the reply leave out `spec_json` and `secrets`, which may be most of it.
+   */
+  'withoutSpec'?: (boolean);
   '_filter'?: "filter";
   '_fold'?: "fold";
+  '_withoutSpec'?: "withoutSpec";
 }
