@@ -7,6 +7,8 @@ import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { HANG_MS } from "../../runtime/testing/hang.ts";
 import { PrivateEngine } from "./testing/engine.fixture.ts";
 import { listImageFolders, makeContainer, prefetchImage, removeContainers } from "./containers/engine.ts";
+import { PulledImages } from "./containers/pulled-images.ts";
+import type { RegistryLogin } from "./executor.ts";
 import { openRegistry, type TestRegistry } from "./testing/registry.fixture.ts";
 
 const part = { id: "12.1", dir: "/", token: "token-of-an-attempt" };
@@ -80,5 +82,30 @@ describe("an image of a registry that wants credentials", () => {
     await registry.halfway;
     cancelled.abort(new Error("cancelled"));
     await expect(making).rejects.toThrow("cancelled");
+  });
+
+  it("is closed to other jobs after a pull with a job's own credentials", async () => {
+    const pulled = new PulledImages(join(config, "state"));
+    // Unlike the others, this image is new to the engine.
+    const image = `${registry.host}/slow/private:1`;
+    const run = async (name: string, own?: RegistryLogin): Promise<string> => {
+      const setup = { image: name, folders: [], gpus: [] };
+      const plan = { daemon: "private", part, setup, user: null, login: own };
+      const { resolved } = await makeContainer(plan, undefined, undefined, pulled);
+      await removeContainers("private", () => true);
+      return resolved.id;
+    };
+    const ann = { username: "ann", password: "se:cret" };
+    rmSync(join(config, "config.json"), { force: true });
+    registry.finish();
+    const id = await run(image, ann);
+
+    await expect(run(image)).rejects.toThrow("cannot be pulled without credentials");
+    await expect(run(image, { ...ann, password: "wrong" })).rejects.toThrow("with the job's credentials");
+    await expect(run(id)).rejects.toThrow("another job's credentials");
+    logIn(login);
+    expect(await run(image)).toBe(id);
+    registry.close();
+    expect(await run(image, ann)).toBe(id);
   });
 });

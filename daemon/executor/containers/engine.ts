@@ -14,6 +14,7 @@ import {
 import { type FolderMount, mountFor } from "./folder-mount.ts";
 import { ImageError, invalidName, isInNoRegistry, OutageError, pullError } from "./outage.ts";
 import { failureOf, parsePullStep, PullProgress } from "./pull-progress.ts";
+import type { PulledImages } from "./pulled-images.ts";
 import { tokenEntry } from "../part-folder.ts";
 import { registryCredentials } from "./registry-credentials.ts";
 import type { User } from "../run-as.ts";
@@ -62,7 +63,7 @@ export function makeContainer(
   plan: ContainerPlan,
   signal?: AbortSignal,
   onPull: (progress: string) => void = () => undefined,
-  pulled?: Readonly<Record<"add" | "touch", (id: string) => Promise<void>>>,
+  pulled?: PulledImages,
 ): Promise<ImageConfig> {
   const { setup } = plan;
   const name = nameOf(plan);
@@ -97,8 +98,13 @@ export function makeContainer(
           onPull(`is pulling ${reference}${progress.text()}`);
         await pull(engine, reference, plan.login, onProgress, signal);
         const { Id } = await engine.getImage(reference).inspect();
-        if (Id !== before?.Id) await pulled?.add(Id);
+        if (Id !== before?.Id) await pulled?.add(Id, plan.login);
       });
+      const chosen = resolveImage(setup.image, await engine.getImage(Image).inspect());
+      if (pulled !== undefined && !(await pulled.admits(chosen.id, plan.login))) {
+        await requireAccess(engine, chosen, plan.login);
+        pulled.admit(chosen.id, plan.login);
+      }
       await plan.mountsAreThere;
       signal?.throwIfAborted();
       // A file system that hangs would block the engine, and this process too when it checks the paths.
@@ -220,6 +226,25 @@ async function mayBeLocalBuild(
     if (isAnswer(error)) return true;
     throw error;
   }
+}
+
+/** Has the registry check the job's access to an image that the node has. A pull by digest may not ask it (seen with Docker 20.10). */
+async function requireAccess(
+  engine: Docker,
+  { name, digest }: ResolvedImage,
+  login: RegistryLogin | undefined,
+): Promise<void> {
+  if (digest === undefined) {
+    const reason = `image ${name} was pulled with another job's credentials: give its name in the registry, and your own credentials`;
+    throw new ImageError("imageAccess", reason);
+  }
+  const { authconfig, failed } = await findCredentials(name, login);
+  await engine
+    .getImage(`${repositoryOf(name)}@${digest}`)
+    .distribution({ authconfig })
+    .catch((error: unknown) => {
+      throw isAnswer(error) ? failed(answerOf(error), error.statusCode) : error;
+    });
 }
 
 function resolveImage(
@@ -426,6 +451,16 @@ export function deviceRequest(info: unknown, gpus: readonly string[]): Docker.De
     : { Driver: "nvidia", DeviceIDs: [...gpus], Capabilities: [["gpu"]] };
 }
 
+/** `failed` makes the error for the registry's refusal, which says whose credentials it has got. */
+async function findCredentials(image: string, login: RegistryLogin | undefined) {
+  const authconfig = login ?? (await registryCredentials(image));
+  const whose =
+    authconfig === undefined ? "without" : login === undefined ? "with this node's" : "with the job's";
+  const failed = (answer: string, status: number | null): ExecutorError =>
+    pullError(image, whose, answer, status);
+  return { authconfig, failed };
+}
+
 async function pull(
   engine: Docker,
   image: string,
@@ -433,11 +468,7 @@ async function pull(
   onProgress: (progress: PullProgress) => Promise<void> | void,
   abortSignal?: AbortSignal,
 ): Promise<void> {
-  const authconfig = login ?? (await registryCredentials(image));
-  const whose =
-    authconfig === undefined ? "without" : login === undefined ? "with this node's" : "with the job's";
-  const failed = (answer: string, status: number | null): ExecutorError =>
-    pullError(image, whose, answer, status);
+  const { authconfig, failed } = await findCredentials(image, login);
   const stream = await engine.pull(image, { abortSignal, authconfig }).catch((error: unknown) => {
     throw isAnswer(error) ? failed(answerOf(error), error.statusCode) : error;
   });

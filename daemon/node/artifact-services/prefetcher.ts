@@ -149,18 +149,14 @@ export class Prefetcher {
     const yieldLink = (): void => void (isPreparing(job) || yielding.abort(linkIsBusy.reason));
     linkIsBusy.addEventListener("abort", yieldLink);
     const { name, digest, alwaysPulls, username, password } = image;
+    const login = username === "" ? undefined : { username, password };
     const { prefetchImage } = await import("../../executor/containers/engine.ts");
     await prefetchImage(
-      {
-        name,
-        digest: digest || undefined,
-        alwaysPulls,
-        login: username === "" ? undefined : { username, password },
-      },
+      { name, digest: digest || undefined, alwaysPulls, login },
       {
         mustHaveSpace,
         onPull: progress.onText,
-        onPulled: (id) => images.addPrefetched(id),
+        onPulled: (id) => images.addPrefetched(id, login),
       },
       AbortSignal.any([progress.signal, yielding.signal]),
     ).finally(() => linkIsBusy.removeEventListener("abort", yieldLink));
