@@ -4,28 +4,28 @@ import type { JobData, JobSpec } from "../model/job/job.ts";
 import type { LaunchInput } from "./launch-input.ts";
 import { layoutOf } from "./layout.ts";
 
-// `from_pretrained` finds a job's models in two ways. The attempt has an `HF_HUB_CACHE` of its own, with links to the node's copies.
-// Online, the library also asks which commit `main` is, so `HF_ENDPOINT` names the node. See docs/reference/hub.md.
+// `from_pretrained` and `load_dataset` find a job's repositories in two ways. The attempt has an `HF_HUB_CACHE` of its own, with links
+// to the node's copies. Online, the library also asks which commit `main` is, so `HF_ENDPOINT` names the node. See docs/reference/hub.md.
 
 type Variables = Readonly<Record<string, string>>;
 
 /** It is in TMPDIR, which is deleted with the attempt. The dot saves it from `rm -r $TMPDIR/*`. */
 export const HUB_CACHE_NAME = ".hf-hub";
 
-/** The job's models of the hub, in its own order. */
-export function listHubModels({
+/** The job's models and data sets of the hub, in its own order. */
+export function listHubRepos({
   data = [],
 }: Pick<JobSpec, "data">): readonly (HubAddress & HubSnapshot & { readonly data: JobData })[] {
   return data.flatMap((one) => {
     const address = parseHubAddress(one.from);
-    return one.hub && address?.type === "model" ? [{ ...address, ...one.hub, data: one }] : [];
+    return one.hub && address !== undefined ? [{ ...address, ...one.hub, data: one }] : [];
   });
 }
 
 /** They replace the user's variables, whose values stay under other names. */
 export function hubVariables(input: LaunchInput, user: Variables): Variables {
   const { spec, paths } = input;
-  const [first] = listHubModels(spec);
+  const [first] = listHubRepos(spec);
   if (first === undefined || paths.hubEndpoint === undefined) return {};
   return {
     HF_ENDPOINT: paths.hubEndpoint,
@@ -39,10 +39,8 @@ export function hubVariables(input: LaunchInput, user: Variables): Variables {
 
 /** The words in front of a command that depend on its own files and variables, which an image may set. */
 export function hubWords({ spec, paths }: LaunchInput): readonly string[] {
-  const versions = (spec.data ?? []).flatMap(({ name, path = name, from, hub }) =>
-    hub && parseHubAddress(from)?.type === "dataset"
-      ? `${path.replaceAll(/\W/g, "_").slice(-32)}-${hub.key.slice(0, 16)}`
-      : [],
+  const versions = listHubRepos(spec).flatMap(({ type, key, data: { name, path = name } }) =>
+    type === "dataset" ? `${path.replaceAll(/\W/g, "_").slice(-32)}-${key.slice(0, 16)}` : [],
   );
   return [
     ...(versions.length === 0 ? [] : ["/bin/sh", "-c", SEPARATE_TABLES, versions.join("/")]),
@@ -56,7 +54,7 @@ exec "$@"`;
 
 /**
  * Links the repositories of the cache that the job would have had (huggingface_hub/constants.py). `ln` replaces nothing, so the pinned
- * models stay. An image without the variable leaves its name.
+ * ones stay. An image without the variable leaves its name.
  */
 const LINK_OWN_CACHE = `(
   own=$${OWN_CACHE_VARIABLE}

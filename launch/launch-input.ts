@@ -55,7 +55,7 @@ export interface NodePaths {
   readonly dataSets?: string;
   /** The folder with the mount points of private data sets; absent if the node cannot mount. */
   readonly dataMounts?: string;
-  /** The URL at which the node answers for the job's models of the hub; undefined for a job without any. */
+  /** The URL at which the node answers for the job's repositories of the hub; undefined for a job without any. */
   readonly hubEndpoint?: string | undefined;
   /** A file that tells NCCL how GPUs and network adapters are linked; undefined if the node has none. */
   readonly topologyFile?: string | undefined;

@@ -1,6 +1,6 @@
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** In a job with a model of the hub, `HF_ENDPOINT` and `HF_HUB_CACHE` are the attempt's. These have the values that they replace. */
+/** In a job with a repository of the hub, `HF_ENDPOINT` and `HF_HUB_CACHE` are the attempt's. These have the values that they replace. */
 export const OWN_ENDPOINT_VARIABLE = "GPUMESH_HF_ENDPOINT";
 export const OWN_CACHE_VARIABLE = "GPUMESH_HF_HUB_CACHE";
 

@@ -202,12 +202,19 @@ it("each task of a batch script's srun asks its own node", async () => {
   expect(new Set(lines).size).toBe(2);
 });
 
-it("a data set is at its path", async () => {
-  team.hub.add("datasets/org/rows").commit({ "train/rows.csv": "1,2" });
+it("a pinned data set is at its path, and under its name", async () => {
+  const repository = team.hub.add("datasets/org/rows");
+  repository.refs.set("v1", repository.commit({ "train/rows.csv": "1,2" }));
+  repository.commit({ "train/rows.csv": "3,4" });
+  const byName = python(`print("", read("org/rows", "train/rows.csv", repo_type="dataset"))`);
 
   expect(
-    await run("ann", [...ON_N1, "--data", "hf://datasets/org/rows"], "cat $GPUMESH_DATA_rows/train/rows.csv"),
-  ).toEqual(["1,2"]);
+    await run(
+      "ann",
+      [...ON_N1, "--data", "hf://datasets/org/rows@v1"],
+      `cat $GPUMESH_DATA_rows/train/rows.csv; ${byName}`,
+    ),
+  ).toEqual(["1,2 1,2"]);
 });
 
 it("a job's endpoint refuses another user who has its URL, and is back after a restart of the daemon", async () => {

@@ -30,6 +30,7 @@ it("another attempt has another URL", () => {
   expect(derive(0, { attempt: { launch: { rendezvousPort: 29_500, token: "other" } } })).not.toBe(derive(0));
 });
 
-it("a job with only a data set of the hub has none", () => {
-  expect(derive(0, {}, "hf://datasets/org/rows")).toBeUndefined();
+it("a job with only a data set of the hub has one too, and a job without the hub has none", () => {
+  expect(derive(0, {}, "hf://datasets/org/rows")).toBe(derive(0));
+  expect(derive(0, { spec: {} })).toBeUndefined();
 });

@@ -1,6 +1,6 @@
 import { hash } from "node:crypto";
 import { hostOf, partAt } from "../../../launch/gang.ts";
-import { listHubModels } from "../../../launch/hub.ts";
+import { listHubRepos } from "../../../launch/hub.ts";
 import { readIfThere } from "../../../runtime/read-if-there.ts";
 import { canMount } from "../../executor/processes/own-mounts.ts";
 import type { AssignedEntry } from "../ledger.ts";
@@ -11,7 +11,7 @@ export const PRIVILEGED_PORT = 299;
 export const HIGH_PORTS = { first: 61_000, count: 4_536 };
 
 /**
- * A part's `HF_ENDPOINT`: a loopback address of its own, and a secret path. Undefined for a job without a model of the hub.
+ * A part's `HF_ENDPOINT`: a loopback address of its own, and a secret path. Undefined for a job without a repository of the hub.
  *
  * The URL follows from the attempt's token, so the next daemon needs no record of it. All machines of a gang have the same one, because
  * launchers such as horovodrun pass the first node's variables on.
@@ -21,7 +21,7 @@ export function deriveEndpointUrl({
   attempt,
   partIndex,
 }: Pick<AssignedEntry, "spec" | "attempt" | "partIndex">): string | undefined {
-  if (listHubModels(spec).length === 0) return undefined;
+  if (listHubRepos(spec).length === 0) return undefined;
   const own = partAt(attempt, partIndex);
   const neighbours = attempt.parts
     .slice(0, partIndex)

@@ -5,7 +5,7 @@ import type { JobData } from "../../../model/job/job.ts";
 import { makeFileTree } from "../../../runtime/file-tree.fixture.ts";
 import { serve } from "../../../runtime/http-server.fixture.ts";
 import { HubEndpoint, type HubEndpointOptions } from "./hub-endpoint.ts";
-import { listPinnedModels } from "./pinned-models.ts";
+import { listPinnedRepos } from "./pinned-repos.ts";
 
 const COMMIT = "c".repeat(40);
 const OTHER_COMMIT = "d".repeat(40);
@@ -32,10 +32,10 @@ async function start(
     beside: "no file of the model",
   });
   const url = `http://127.${randomInt(1, 255)}.${randomInt(1, 255)}.1:61999/secret`;
-  const models = listPinnedModels({ data }, () => `${root}/model`);
+  const repos = listPinnedRepos({ data }, () => `${root}/model`);
   const endpoint = new HubEndpoint({
     url,
-    models,
+    repos,
     upstream: () => hub.url.origin,
     isOfJob: async () => true,
     ...options,
@@ -76,6 +76,16 @@ describe("a pinned model", () => {
     for (const path of [...others, "/Org/Model/resolve/main/weights"]) await ask(path);
 
     expect(asked).toEqual(others.map((path) => `GET ${path}`));
+  });
+
+  it("and a data set of the same name each have their own commit", async () => {
+    const data = [pin("hf://org/model"), pin("hf://datasets/org/model@v1", OTHER_COMMIT)];
+    const { ask, asked, commitOf } = await start(data);
+    const file = await ask("/datasets/org/model/resolve/main/weights");
+
+    expect([await commitOf("main"), file.headers.get("x-repo-commit")]).toEqual([COMMIT, OTHER_COMMIT]);
+    expect(await (await ask("/api/datasets/org/model")).json()).toMatchObject({ sha: OTHER_COMMIT });
+    expect(asked).toEqual([`GET /api/datasets/org/model/revision/${OTHER_COMMIT}`]);
   });
 
   it.each([

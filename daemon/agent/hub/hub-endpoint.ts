@@ -7,13 +7,13 @@ import { errorMessage } from "../../../runtime/errors.ts";
 import { describeCommit, passOn } from "./upstream.ts";
 import { answerPinned } from "./pinned-answers.ts";
 import { findPinnedCall } from "./pinned-call.ts";
-import { type PinnedModel, readTree, type TreeEntry } from "./pinned-models.ts";
+import { type PinnedRepo, readTree, type TreeEntry } from "./pinned-repos.ts";
 import { sendError } from "./replies.ts";
 
 export interface HubEndpointOptions {
   /** From `deriveEndpointUrl`. */
   readonly url: string;
-  readonly models: readonly PinnedModel[];
+  readonly repos: readonly PinnedRepo[];
   /** The hub for all other requests. It may be a secret of the job, so this throws while those are not known. */
   readonly upstream: () => string;
   /** Libraries print their URLs into logs that other users can read, so the secret path alone would not protect a gated model. */
@@ -24,7 +24,7 @@ const CONNECTIONS_MAX = 1_024;
 /** Longer than clients keep an idle connection, or one could send a request just as the server closes it. */
 const IDLE_MS_MAX = 120_000;
 
-/** The hub as one part sees it. The node answers for the job's models from its own copies, and passes all else on. */
+/** The hub as one part sees it. The node answers for the job's repositories from its own copies, and passes all else on. */
 export class HubEndpoint {
   readonly #options: HubEndpointOptions;
   readonly #url: URL;
@@ -44,9 +44,9 @@ export class HubEndpoint {
     },
   );
   readonly #isOfJob: HubEndpointOptions["isOfJob"];
-  readonly #trees = new Map<PinnedModel, ReadonlyMap<string, TreeEntry>>();
+  readonly #trees = new Map<PinnedRepo, ReadonlyMap<string, TreeEntry>>();
   /** The hub is asked once, however many ranks ask the node. */
-  readonly #descriptions = new Map<PinnedModel, Promise<object>>();
+  readonly #descriptions = new Map<PinnedRepo, Promise<object>>();
   #listening: Promise<unknown> | null = null;
 
   constructor(options: HubEndpointOptions) {
@@ -75,12 +75,12 @@ export class HubEndpoint {
     this.#server.close().closeAllConnections();
   }
 
-  async tree(model: PinnedModel): Promise<ReadonlyMap<string, TreeEntry>> {
-    return this.#trees.get(model) ?? this.#trees.getOrInsert(model, await readTree(model));
+  async tree(pinned: PinnedRepo): Promise<ReadonlyMap<string, TreeEntry>> {
+    return this.#trees.get(pinned) ?? this.#trees.getOrInsert(pinned, await readTree(pinned));
   }
 
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const { url, models, upstream } = this.#options;
+    const { url, repos, upstream } = this.#options;
     const { method = "GET", url: whole = "" } = request;
     const secret = `${this.#url.pathname}/`;
     // Digests, so that the time of the comparison tells nothing.
@@ -90,20 +90,20 @@ export class HubEndpoint {
 
     const target = whole.slice(secret.length - 1);
     const [pathname = "", query] = target.split("?", 2);
-    const call = findPinnedCall(models, method, pathname);
+    const call = findPinnedCall(repos, method, pathname);
     if (call === null) return passOn({ request, response, target, upstream: upstream(), own: url });
 
-    const { model } = call;
+    const { pinned } = call;
     const describe = (): Promise<object> =>
-      this.#descriptions.getOrInsertComputed(model, () =>
-        describeCommit(upstream, model, request.headers.authorization),
+      this.#descriptions.getOrInsertComputed(pinned, () =>
+        describeCommit(upstream, pinned, request.headers.authorization),
       );
     await answerPinned({
       ...call,
       request,
       response,
       query: new URLSearchParams(query),
-      entries: await this.tree(model),
+      entries: await this.tree(pinned),
       describe,
     });
   }

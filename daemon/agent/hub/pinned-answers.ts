@@ -3,7 +3,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { dirname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import type { PinnedCall } from "./pinned-call.ts";
-import type { TreeEntry } from "./pinned-models.ts";
+import type { TreeEntry } from "./pinned-repos.ts";
 import { sendError, sendJson } from "./replies.ts";
 
 export interface PinnedExchange extends PinnedCall {
@@ -24,7 +24,7 @@ const UNCACHEABLE = { xetHash: "*" };
 
 /** Answers as the hub would for a repository that has only the pinned commit, with only the chosen files. */
 export async function answerPinned(exchange: PinnedExchange): Promise<void> {
-  const { kind, model, response, entries } = exchange;
+  const { kind, pinned, response, entries } = exchange;
   switch (kind) {
     case "auth-check":
       return void response.end();
@@ -32,9 +32,9 @@ export async function answerPinned(exchange: PinnedExchange): Promise<void> {
       const files = [...entries.values()].filter(({ type }) => type === "file");
       const siblings = files.map(({ path, size }) => ({ rfilename: path, size }));
       return sendJson(response, {
-        id: model.repo,
+        id: pinned.repo,
         ...(await exchange.describe()),
-        sha: model.commit,
+        sha: pinned.commit,
         siblings,
       });
     }
@@ -76,7 +76,7 @@ async function sendPathsInfo({ request, response, entries }: PinnedExchange): Pr
 }
 
 async function sendFile(exchange: PinnedExchange): Promise<void> {
-  const { request, response, model, entries } = exchange;
+  const { request, response, pinned, entries } = exchange;
   const entry = entries.get(exchange.path);
   if (entry?.type !== "file") return sendAbsence(exchange);
   const { path, size, oid } = entry;
@@ -85,9 +85,9 @@ async function sendFile(exchange: PinnedExchange): Promise<void> {
   if (range && start >= end)
     return void response.writeHead(416, { "Content-Range": `bytes */${size}` }).end();
 
-  await using file = await open(join(model.folder, path));
+  await using file = await open(join(pinned.folder, path));
   response.writeHead(range ? 206 : 200, {
-    "X-Repo-Commit": model.commit,
+    "X-Repo-Commit": pinned.commit,
     ETag: `"${oid}"`,
     "Accept-Ranges": "bytes",
     "Content-Length": end - start,
@@ -97,14 +97,14 @@ async function sendFile(exchange: PinnedExchange): Promise<void> {
   await pipeline(file.createReadStream({ start, end: end - 1, highWaterMark: 1 << 20 }), response);
 }
 
-function sendAbsence({ response, model, path }: PinnedExchange): void {
+function sendAbsence({ response, pinned, path }: PinnedExchange): void {
   // Given the commit, a client records in its cache that the commit lacks the file.
-  if (model.isWhole) response.setHeader("X-Repo-Commit", model.commit);
-  const advice = model.isWhole ? "" : ", or the job's include and exclude patterns leave it out";
+  if (pinned.isWhole) response.setHeader("X-Repo-Commit", pinned.commit);
+  const advice = pinned.isWhole ? "" : ", or the job's include and exclude patterns leave it out";
   sendError(
     response,
     404,
-    `commit ${model.commit} of ${model.repo} has no ${path}${advice}`,
+    `commit ${pinned.commit} of ${pinned.repo} has no ${path}${advice}`,
     "EntryNotFound",
   );
 }

@@ -1,9 +1,9 @@
-import type { PinnedModel } from "./pinned-models.ts";
+import type { PinnedRepo } from "./pinned-repos.ts";
 
 /** A request about a pinned commit. `path` is that of a file or folder in the repository, or empty. */
 export interface PinnedCall {
   readonly kind: "revision" | "auth-check" | "tree" | "paths-info" | "resolve";
-  readonly model: PinnedModel;
+  readonly pinned: PinnedRepo;
   readonly path: string;
 }
 
@@ -13,24 +13,25 @@ const SHORT_COMMIT_MIN = 7;
 
 /** Null for a request that is the hub's to answer: about another repository or revision, or one that writes. */
 export function findPinnedCall(
-  models: readonly PinnedModel[],
+  repos: readonly PinnedRepo[],
   method: string,
   pathname: string,
 ): PinnedCall | null {
-  for (const model of models) {
-    const ofApi = findRest(pathname, `/api/models/${model.repo}`);
-    const rest = ofApi === "" ? "/revision" : (ofApi ?? findRest(pathname, `/${model.repo}`));
+  for (const pinned of repos) {
+    const ofApi = findRest(pathname, `/api/${pinned.type}s/${pinned.repo}`);
+    const files = `${pinned.type === "dataset" ? "/datasets" : ""}/${pinned.repo}`;
+    const rest = ofApi === "" ? "/revision" : (ofApi ?? findRest(pathname, files));
     const [, kind, encodedRevision = "main", encodedPath = ""] = CALL.exec(rest ?? "") ?? [];
     if (kind === undefined || (kind === "resolve") !== (ofApi === null)) continue;
     if (!(kind === "paths-info" ? ["POST"] : ["GET", "HEAD"]).includes(method)) continue;
     const revision = decodeURIComponent(encodedRevision);
     if (
-      model.refs.includes(revision) ||
-      (revision.length >= SHORT_COMMIT_MIN && model.commit.startsWith(revision))
+      pinned.refs.includes(revision) ||
+      (revision.length >= SHORT_COMMIT_MIN && pinned.commit.startsWith(revision))
     )
       return {
         kind: kind as PinnedCall["kind"],
-        model,
+        pinned,
         path: decodeURIComponent(encodedPath).replace(/\/$/, ""),
       };
   }

@@ -2,7 +2,7 @@ import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from "node:
 import { pipeline } from "node:stream/promises";
 import { errorMessage } from "../../../runtime/errors.ts";
 import { requestHub } from "../../hub/request.ts";
-import type { PinnedModel } from "./pinned-models.ts";
+import type { PinnedRepo } from "./pinned-repos.ts";
 import { sendError } from "./replies.ts";
 
 interface Passage {
@@ -59,15 +59,15 @@ export async function passOn(passage: Passage): Promise<void> {
 
 /**
  * The hub's record of a commit, from whose tags `transformers` infers a task or corrects a tokenizer. Empty if the hub refuses it or is
- * slow, because no job may depend on the hub for its own models.
+ * slow, because no job may depend on the hub for its own repositories.
  */
 export async function describeCommit(
   upstream: () => string,
-  { repo, commit }: PinnedModel,
+  { type, repo, commit }: PinnedRepo,
   authorization: string | undefined,
 ): Promise<object> {
   try {
-    const url = new URL(`${upstream()}/api/models/${repo}/revision/${commit}`);
+    const url = new URL(`${upstream()}/api/${type}s/${repo}/revision/${commit}`);
     const signal = AbortSignal.timeout(DESCRIBE_MS_MAX);
     const reply = await requestHub(url, { headers: { ...(authorization && { authorization }) }, signal });
     let text = "";

@@ -5,7 +5,7 @@ import { OWN_ENDPOINT_VARIABLE } from "../../../../model/data/hub-variables.ts";
 import { errorMessage } from "../../../../runtime/errors.ts";
 import { deriveEndpointUrl } from "../../hub/endpoint-url.ts";
 import { HubEndpoint } from "../../hub/hub-endpoint.ts";
-import { listPinnedModels, type PinnedModel } from "../../hub/pinned-models.ts";
+import { listPinnedRepos, type PinnedRepo } from "../../hub/pinned-repos.ts";
 import type { AssignedEntry } from "../../ledger.ts";
 import { isCallerOfJob } from "../../tunnel/port-owner.ts";
 import type { PartContext } from "../part-context.ts";
@@ -26,12 +26,12 @@ for ref; do
   [ -s "refs/$ref" ] || printf %s "$commit" >"refs/$ref"
 done`;
 
-/** Puts the job's models of the hub into the attempt's `HF_HUB_CACHE`, and serves its `HF_ENDPOINT`. */
+/** Puts the job's repositories of the hub into the attempt's `HF_HUB_CACHE`, and serves its `HF_ENDPOINT`. */
 export class HubHook implements PreparationHook {
   readonly #context: Pick<PartContext, "executor" | "paths" | "log">;
   readonly #plan: PartPlan;
   readonly #secrets: PartSecrets;
-  #serving: { readonly endpoint: HubEndpoint; readonly models: readonly PinnedModel[] } | null = null;
+  #serving: { readonly endpoint: HubEndpoint; readonly repos: readonly PinnedRepo[] } | null = null;
 
   constructor(
     context: Pick<PartContext, "executor" | "paths" | "log">,
@@ -48,12 +48,12 @@ export class HubHook implements PreparationHook {
     if (serving === null) return READY;
     try {
       await serving.endpoint.listen();
-      for (const model of serving.models) await this.#addToCache(serving.endpoint, model, signal);
+      for (const pinned of serving.repos) await this.#addToCache(serving.endpoint, pinned, signal);
       return READY;
     } catch (error) {
       signal.throwIfAborted();
       return readyUnless(
-        `cannot offer the job's models to the Hugging Face libraries: ${errorMessage(error)}`,
+        `cannot offer the job's repositories to the Hugging Face libraries: ${errorMessage(error)}`,
       );
     }
   };
@@ -77,17 +77,17 @@ export class HubHook implements PreparationHook {
     const { handle, owner } = this.#plan;
     const url = deriveEndpointUrl(entry);
     if (this.#serving !== null || url === undefined) return this.#serving;
-    const models = listPinnedModels(
+    const repos = listPinnedRepos(
       entry.spec,
       (data) => placeOfData(data, { ...paths, attemptDir: handle.dir }).source,
     );
     const endpoint = new HubEndpoint({
       url,
-      models,
+      repos,
       upstream: () => this.#findUpstream(),
       isOfJob: (socket) => isCallerOfJob(socket, { uid: owner, pids: () => executor.pids(handle) }),
     });
-    return (this.#serving = { endpoint, models });
+    return (this.#serving = { endpoint, repos });
   }
 
   #findUpstream(): string {
@@ -96,11 +96,11 @@ export class HubHook implements PreparationHook {
     return (jobLaunch.environment[OWN_ENDPOINT_VARIABLE] ?? "").replace(/\/+$/, "");
   }
 
-  async #addToCache(endpoint: HubEndpoint, model: PinnedModel, signal: AbortSignal): Promise<void> {
+  async #addToCache(endpoint: HubEndpoint, pinned: PinnedRepo, signal: AbortSignal): Promise<void> {
     const { handle, tmpName, dataPaths, setup } = this.#plan;
-    const { repo, commit, data, refs } = model;
-    const folder = join(handle.dir, tmpName, HUB_CACHE_NAME, `models--${repo.replace("/", "--")}`);
-    const files = (await endpoint.tree(model))
+    const { type, repo, commit, data, refs } = pinned;
+    const folder = join(handle.dir, tmpName, HUB_CACHE_NAME, `${type}s--${repo.replace("/", "--")}`);
+    const files = (await endpoint.tree(pinned))
       .values()
       .filter(({ type }) => type === "file")
       .map(({ path, size, oid }) => [path, { size, blob_id: oid }] as const);

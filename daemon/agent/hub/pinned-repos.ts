@@ -1,14 +1,13 @@
 import { hash } from "node:crypto";
 import { readdir, stat } from "node:fs/promises";
 import { join, relative } from "node:path";
-import { listHubModels } from "../../../launch/hub.ts";
-import type { HubSnapshot } from "../../../model/data/hub.ts";
+import { listHubRepos } from "../../../launch/hub.ts";
+import type { HubAddress, HubSnapshot } from "../../../model/data/hub.ts";
 import type { JobData, JobSpec } from "../../../model/job/job.ts";
 
-/** A model of the hub as one job sees it. */
-export interface PinnedModel extends Pick<HubSnapshot, "commit" | "key"> {
+/** A model or data set of the hub as one job sees it. */
+export interface PinnedRepo extends Pick<HubSnapshot, "commit" | "key">, Pick<HubAddress, "type" | "repo"> {
   readonly data: JobData;
-  readonly repo: string;
   /** The branches and tags that mean `commit` in this job. */
   readonly refs: readonly string[];
   /** No pattern has left files out. */
@@ -26,26 +25,26 @@ export interface TreeEntry {
   readonly oid: string;
 }
 
-export function listPinnedModels(
+export function listPinnedRepos(
   spec: Pick<JobSpec, "data">,
   findFolder: (data: JobData) => string,
-): readonly PinnedModel[] {
-  const models = listHubModels(spec);
-  return models.map((model) => {
-    const { repo, revision, commit } = model;
-    const ofRepo = models.filter((other) => other.repo === repo);
+): readonly PinnedRepo[] {
+  const repos = listHubRepos(spec);
+  return repos.map((pinned) => {
+    const { type, repo, revision, commit } = pinned;
+    const ofRepo = repos.filter((other) => other.type === type && other.repo === repo);
     // The cache has one folder for a commit.
-    const { data, key } = ofRepo.find((other) => other.commit === commit) ?? model;
+    const { data, key } = ofRepo.find((other) => other.commit === commit) ?? pinned;
     // A program that names no revision asks for `main`.
-    const isDefault = model === (ofRepo.find((other) => other.revision === "main") ?? ofRepo[0]);
+    const isDefault = pinned === (ofRepo.find((other) => other.revision === "main") ?? ofRepo[0]);
     const refs = [...new Set([revision, ...(isDefault ? ["main"] : [])])];
     const isWhole = !data.include?.length && !data.exclude?.length;
-    return { data, repo, commit, key, refs, isWhole, folder: findFolder(data) };
+    return { data, type, repo, commit, key, refs, isWhole, folder: findFolder(data) };
   });
 }
 
 /** The files and folders in the node's copy, ordered by path. */
-export async function readTree({ folder, key }: PinnedModel): Promise<ReadonlyMap<string, TreeEntry>> {
+export async function readTree({ folder, key }: PinnedRepo): Promise<ReadonlyMap<string, TreeEntry>> {
   const found = await readdir(folder, { recursive: true, withFileTypes: true });
   const entries = await Promise.all(
     found
