@@ -1,10 +1,11 @@
-import { createWriteStream } from "node:fs";
+import { createWriteStream, statSync } from "node:fs";
 import { rename } from "node:fs/promises";
 import { extname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { FAILED_ITEMS_NAME, ITEMS_STDOUT_NAME, LEFT_ITEMS_NAME } from "../../../model/job/items.ts";
 import { note, requireOwnProcess, type Cli } from "../../cli.ts";
 import type { JobFile, Mesh } from "../../client/client.ts";
+import { CliError, EXIT } from "../../exit-code.ts";
 import { pathBelow, type PlacedFile } from "../job/place-files.ts";
 import { describeFault, saveFiles, type Saved, type SaveOptions } from "../job/save-files.ts";
 import { listEach } from "../job/task-files.ts";
@@ -107,7 +108,17 @@ function placeOutputs(files: readonly TaskFile[], folder: string): readonly Plac
       const number = String(file.firstItem).padStart(6, "0");
       const numbered = `${path.slice(0, path.length - extension.length)}.${number}${extension}`;
       const isTaken = versions.length > 1 || JOINED.has(path);
+      if (isTaken && !JOINED.has(path)) refuseEarlierCopy(file, folder, path, numbered);
       return { file, jobId: file.jobId, path: pathBelow(folder, isTaken ? numbered : path) };
     }),
+  );
+}
+
+/** A download while only one task had written the path has stored that file without a number. A reader of both would count its items twice. */
+function refuseEarlierCopy({ size }: TaskFile, folder: string, path: string, numbered: string): void {
+  if (statSync(pathBelow(folder, path), { throwIfNoEntry: false })?.size !== size) return;
+  throw new CliError(
+    `${join(folder, path)} looks like an earlier download of the file that is now ${numbered}: delete it, or fetch into another folder`,
+    EXIT.failed,
   );
 }
