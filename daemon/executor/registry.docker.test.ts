@@ -93,7 +93,7 @@ describe("an image of a registry that wants credentials", () => {
       const plan = { daemon: "private", part, setup, user: null, login: own };
       const { resolved } = await makeContainer(plan, undefined, undefined, pulled);
       await removeContainers("private", () => true);
-      return resolved.id;
+      return resolved?.id ?? "";
     };
     const ann = { username: "ann", password: "se:cret" };
     rmSync(join(config, "config.json"), { force: true });
