@@ -47,10 +47,15 @@ it.each([
   { command: ["bash", "-c", "a\nb"] },
   { command: ["bash", "-c", "a\nb"] },
   { failFast: false, alternatives: [{ command: "a\nb" }] },
-  { jobPreparation: { commandLine: "a\nb" } },
+  { jobPreparation: { commandLine: "a\nb" }, failFast: false },
+  { jobPreparation: { commandLine: "bash -c 'a\nb'" } },
   volume({ command: "a\nb" }),
 ])("names set -e for %j", (properties) => {
   expect(findWarning(properties)).toMatch(/line 1 fails.*make "set -e" the first line$/);
+});
+
+it("does not warn of steps that are checked", () => {
+  expect(findWarning({ command: "a\nb", jobPreparation: { commandLine: "a\nb" } })).toBeUndefined();
 });
 
 it.each(["torchrun", "deepspeed", "horovodrun -np 2 python"])(

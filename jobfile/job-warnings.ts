@@ -30,7 +30,7 @@ export function warnOfJob(job: JobFile, defaults: DefaultsLookup): readonly stri
     .filter(([property]) => ofOthers.every((list) => list.some(([other]) => other === property)));
   return [
     ...new Set(ways.flatMap(warnOfCommand)),
-    ...warnOfScript("jobPreparation", job.jobPreparation?.commandLine),
+    ...warnOfPreparation(job),
     ...unused.map(([property, why]) => `${property} has no effect ${why}`),
     ...warnOfVolumes(job.volumes),
   ];
@@ -46,6 +46,13 @@ function warnOfCommand(job: JobFile): readonly string[] {
   const cure =
     'end that line with "|| exit", or with \\ to continue it ("set -e" works too, but not before a launcher such as torchrun)';
   return warnOfScript("the command", script, cure);
+}
+
+function warnOfPreparation(job: JobFile): readonly string[] {
+  const script = job.jobPreparation?.commandLine ?? "";
+  const isChecked =
+    job.failFast !== false && hasSteps(script) && !isDetachedShell({ toolkit: toolkitOf(job) });
+  return isChecked ? [] : warnOfScript("jobPreparation", script);
 }
 
 /** The properties that need another one. */

@@ -49,6 +49,7 @@ function specOf(job: JobFile): JobSpec {
   const { nodelist: only, excludeNodes: except, time = NO_TIME_LIMIT } = job;
   const { shared, sharedWorkingDirectory } = sharingOf(job);
   const [shape, toolkit] = [shapeOf(job), toolkitOf(job)];
+  const lines = { toolkit, ...defined({ setup: job.setup, preparation: job.jobPreparation?.commandLine }) };
   return defined({
     ...sameInBoth(job),
     ...placeOf(job),
@@ -78,14 +79,8 @@ function specOf(job: JobFile): JobSpec {
     onTimeLimit: job.onTimeLimit === "requeue" ? job.onTimeLimit : undefined,
     inputsFrom: job.inputsFrom?.map((source) => dependencyOf(source).job),
     toolkit,
-    failFast: (job.failFast !== false && mayHideFailure({ ...job, toolkit })) || undefined,
-    detectBash:
-      (job.detectBash !== false &&
-        hasBashLine({
-          toolkit,
-          ...defined({ setup: job.setup, preparation: job.jobPreparation?.commandLine }),
-        })) ||
-      undefined,
+    failFast: (job.failFast !== false && mayHideFailure(lines)) || undefined,
+    detectBash: (job.detectBash !== false && hasBashLine(lines)) || undefined,
     environment: job.env ?? [],
     ...foldersOf(job),
     secrets: given(job.secrets, keptSecrets),

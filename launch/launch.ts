@@ -5,6 +5,7 @@ import { withHiddenValues } from "../model/secrets/hidden-variables.ts";
 import { namesOfSecrets } from "../model/secrets/secret.ts";
 import { nodeEnvironment } from "./environment.ts";
 import type { NodeEnvironment } from "./environment.ts";
+import { checkedLine } from "./fail-fast.ts";
 import { gpuNumberWords } from "./gpu.ts";
 import type { LaunchInput, LaunchRefused, PartLaunch, TaskLaunch } from "./launch-input.ts";
 import { withHangVariables } from "./hang.ts";
@@ -20,7 +21,7 @@ import { activationWords, environmentCheck } from "./python.ts";
 import { rayHelper } from "./ray.ts";
 import { planResumption } from "./resume.ts";
 import { setupTask } from "./setup.ts";
-import { quoteWord, userLine } from "./shell.ts";
+import { quoteWord } from "./shell.ts";
 import { excessOfWorkers, tensorFlowPorts, tensorFlowTasks } from "./tensorflow.ts";
 import { rankEnvironment } from "./torch.ts";
 
@@ -102,7 +103,7 @@ function preparationOf(
     name: "preparation",
     index: 0,
     label: "preparation",
-    argv: ["/bin/sh", "-c", userLine(spec, spec.preparation)],
+    argv: ["/bin/sh", "-c", checkedLine(spec, spec.preparation)],
     environment,
     stdoutName: `stdout-job_prep${suffix}.txt`,
     stderrName: `stderr-job_prep${suffix}.txt`,

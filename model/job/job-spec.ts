@@ -284,7 +284,7 @@ const oneProgram = z.object({
   container: container.exactOptional(),
   /** A command line that sets up what the code needs, once for all jobs of a node that need the same. */
   setup: text.exactOptional(),
-  /** The command ends at its first failed step, and pipes count, also in `setup`. Absent if `mayHideFailure` is false. */
+  /** The command and the preparation end at their first failed step, and pipes count, also in `setup`. Absent if `mayHideFailure` is false. */
   failFast: z.literal(true).exactOptional(),
   /** A line with syntax that only bash has runs in bash. Absent if `hasBashLine` is false. */
   detectBash: z.literal(true).exactOptional(),
