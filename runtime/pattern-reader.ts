@@ -6,17 +6,17 @@ const LINE_LENGTH_MAX = 16 * 1024 * 1024;
 const SEARCH_TRIES = 3;
 const NUMBER_LENGTH_MAX = 40;
 const NUMBER = /(?:(?<!\w)-)?(?:\d+(?:\.\d+|\.(?=e[-+]))?|(?<![\w.])\.\d+)(?:e[-+]?\d+)?/gi;
+/** A pattern with a minus sign before its group means that as text, as in `loss -(\S+)`. */
+const DASH_BEFORE_GROUP = /-\((?!\?[:=!])/;
 
 export class SlowPattern extends Error {}
 
 export interface Reading {
   readonly line: string;
   readonly value: number;
-  /** Present if the pattern matched only a part of a number. */
-  readonly warning?: string;
 }
 
-/** Applies a pattern to each line of a text that comes in pieces. Its first group is the value. */
+/** Applies a pattern to each line of a text that comes in pieces. The value is the number in which its first group lies. */
 export class PatternReader {
   readonly #pattern: RegExp;
   readonly #onReading: (reading: Reading) => void;
@@ -40,7 +40,7 @@ export class PatternReader {
     const last = lines.pop();
     if (last !== undefined) {
       for (const match of this.#search([this.#rest.join(""), ...lines])) {
-        const reading = read(match);
+        const reading = read(match, this.#pattern);
         if (reading !== null) this.#onReading(reading);
       }
       [this.#rest, this.#restLength] = [[last], last.length];
@@ -72,21 +72,14 @@ export class PatternReader {
   }
 }
 
-/** Null if the match is no number. A part of a number may be meant, but never a part of one with an exponent. */
-function read({ input: line, indices }: RegExpExecArray): Reading | null {
+/** Null if the match is no number. A part of a number would rank wrongly: `.*(\d+\.\d+)` matches 2.5 in 12.5. */
+function read({ input: line, indices }: RegExpExecArray, { source }: RegExp): Reading | null {
   const [start, end] = indices?.[1] ?? indices?.[0] ?? [0, 0];
   const text = line.slice(start, end).trim();
   if (/^[-+]?nan$/i.test(text)) return { line, value: NaN };
-  const whole = numberAround(line, start, end) ?? text;
-  const value = Number(/e/i.test(whole) ? whole : text);
-  if (text === "" || !Number.isFinite(value)) return null;
-  if (whole === text) return { line, value };
-  const cure = "give the metric's name, or use ([-+.0-9eE]+)";
-  return {
-    line,
-    value,
-    warning: `--metric matches only ${text}, a part of the number ${whole}, which counts as ${value}; ${cure}`,
-  };
+  const from = line[start - 1] === "-" && DASH_BEFORE_GROUP.test(source) ? start : 0;
+  const value = Number(numberAround(line.slice(from), start - from, end - from) ?? text);
+  return text === "" || !Number.isFinite(value) ? null : { line, value };
 }
 
 /** The number in the line that covers this range. */

@@ -1,3 +1,4 @@
+/** `partialMetric` comes only from nodes of the last release. */
 export const JOB_WARNING_KINDS = [
   "emptyVolume",
   "limitReached",

@@ -88,7 +88,7 @@ async function rankByOutput(
   const { jobs } = await mesh.jobs({ sweep: id, states: ["succeeded"] });
   if (jobs.length === 0)
     throw new CliError(`no trial has succeeded yet: see gpumesh sweep show ${id}`, EXIT.failed);
-  const { results, warning } = await measureAll(mesh, jobs, metric, options.pick);
+  const results = await measureAll(mesh, jobs, metric, options.pick);
   const sign = goal === "minimize" ? 1 : -1;
   const trials = results
     .flatMap(([job, result]) => (result.kind === "value" ? entry(job, result.value) : []))
@@ -105,7 +105,6 @@ async function rankByOutput(
       trials.map(({ job, value }) => [value, String(job.id), parametersOf(job)]),
     ),
   );
-  if (warning !== undefined) note(cli, `warning: ${warning}`);
   noteLeftOut(cli, leftOut, jobs.length);
   return trials.length > 0 && results.every(([, { kind }]) => kind !== "unread") ? EXIT.ok : EXIT.failed;
 }

@@ -35,17 +35,10 @@ export async function measureAll(
   jobs: readonly Job[],
   metric: Metric,
   pick: MetricPick,
-): Promise<{
-  readonly results: readonly (readonly [Job, Measured])[];
-  readonly warning: string | undefined;
-}> {
-  let warning: string | undefined;
+): Promise<readonly (readonly [Job, Measured])[]> {
   const measure = async ({ id }: Job): Promise<Measured> => {
     const values: number[] = [];
-    const take = (reading: Omit<Reading, "line">): void => {
-      values.push(reading.value);
-      warning ??= reading.warning;
-    };
+    const take = ({ value }: Pick<Reading, "value">): void => void values.push(value);
     const isName = typeof metric === "string";
     // Python's logging writes to stderr.
     for (const stream of ["stdout", "stderr"] as const) {
@@ -66,7 +59,7 @@ export async function measureAll(
   await Promise.all(Array.from({ length: LOGS_AT_ONCE }, worker)).catch((error: unknown) => {
     throw error instanceof SlowPattern ? new CliError(error.message, EXIT.usage) : error;
   });
-  return { results, warning };
+  return results;
 }
 
 /** Returns why the log cannot be read to its end; null if it was. */

@@ -211,13 +211,13 @@ describe("gpumesh sweep", () => {
           trialsByState: { running: 1, cancelled: 1 },
           stoppedEarly: 1,
           metric: { name: "loss", goal: "minimize" },
-          warning: "job 10 matches a part of a number",
+          warning: "the nodes have different images",
           ranking: jobs.toReversed().map(({ id, trial }) => ({ jobId: id, trial })),
         }),
       ListJobs: (_, reply) => reply(null, { jobs }),
     });
     const best = await gpumesh("sweep", "best", "9");
-    expect(best.stderr).toBe("warning: job 10 matches a part of a number\n");
+    expect(best.stderr).toBe("warning: the nodes have different images\n");
     expect(best.stdout).toMatch(/\n1e-7 +10 +running +8.*\nNaN +11 +stopped early +5/);
     const { stdout } = await gpumesh("sweep", "show", "9");
     expect(stdout).toContain("6, 1 running, 1 stopped early, 4 to come");
@@ -259,15 +259,19 @@ describe("a metric", () => {
   }
 
   it.each([
-    ["loss=1e-05", /loss=([0-9.]+)/, 1e-5, true],
-    ["loss=2.5E-05,", /loss=([0-9.E]+)/, 2.5e-5, true],
-    ["loss=0.93", /loss=0\.(\d+)/, 93, true],
-    ["loss: -0.5", /loss\D+([0-9.]+)/, 0.5, true],
-    ["loss=1e-05", /loss=(\S+)/, 1e-5, false],
-    ["epoch-3.", /epoch-(\d+)/, 3, false],
-    ["loss=nan", /loss=(\S+)/, NaN, false],
-  ])("in %s by %s is %d; a warning: %s", (line, pattern, value, warns) => {
-    expect(read(line, pattern).map((one) => [one.value, "warning" in one])).toEqual([[value, warns]]);
+    ["loss=1e-05", /loss=([0-9.]+)/, 1e-5],
+    ["loss=2.5E-05,", /loss=([0-9.E]+)/, 2.5e-5],
+    ["loss=0.93", /loss=(\d+)/, 0.93],
+    ["loss=0.93", /loss=0\.(\d+)/, 0.93],
+    ["loss: 12.5", /loss.*(\d+\.\d+)/, 12.5],
+    ["loss: -0.5", /loss\D+([0-9.]+)/, -0.5],
+    ["val-loss: -0.5", /val-(?:loss|cost)\D+([0-9.]+)/, -0.5],
+    ["loss: -0.5", /loss: -(\d+)/, 0.5],
+    ["loss=1e-05", /loss=(\S+)/, 1e-5],
+    ["epoch-3.", /epoch-(\d+)/, 3],
+    ["loss=nan", /loss=(\S+)/, NaN],
+  ])("in %s by %s is %s", (line, pattern, value) => {
+    expect(read(line, pattern).map((one) => one.value)).toEqual([value]);
   });
 
   it.each([

@@ -5,22 +5,15 @@ import { isPattern, OutputReader } from "../../../model/metrics/output-reader.ts
 /** The daemon does nothing else meanwhile. */
 const SEARCH_MS_MAX = 100;
 
-export type MetricReader = Pick<OutputReader, "push" | "end" | "pending" | "otherNames"> & {
-  /** Describes the first match that was only a part of a number. */
-  readonly warning?: string | undefined;
-};
+export type MetricReader = Pick<OutputReader, "push" | "end" | "pending" | "otherNames">;
 
 /** Reads a metric by its name or its pattern. A pattern's step comes from the line of its match. */
 export function metricReader(metric: Metric, onPoint: (point: MetricPoint) => void): MetricReader {
   if (!isPattern(metric.name)) return new OutputReader(metric, onPoint);
   const named = new OutputReader({ ...metric, name: "matched" }, onPoint);
-  let firstWarning: string | undefined;
   const matches = new PatternReader(
     new RegExp(metric.name),
-    ({ value, line, warning }) => {
-      firstWarning ??= warning;
-      named.push(`matched=${value} ${line}\n`);
-    },
+    ({ value, line }) => named.push(`matched=${value} ${line}\n`),
     SEARCH_MS_MAX,
   );
   return {
@@ -28,9 +21,6 @@ export function metricReader(metric: Metric, onPoint: (point: MetricPoint) => vo
     end: () => (matches.end(), named.end()),
     get pending() {
       return named.pending;
-    },
-    get warning() {
-      return firstWarning;
     },
     otherNames: named.otherNames,
   };

@@ -1,7 +1,7 @@
 import { appendFileSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, it, onTestFinished, vi } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import { EVENT_FILES } from "./event-files.fixture.ts";
 import { MetricWatch, type MetricWatchOptions } from "./metric-watch.ts";
 
@@ -22,7 +22,6 @@ function setUp(options: Partial<MetricWatchOptions> = {}) {
     user: undefined,
     owner: null,
     saveCurve: () => Promise.resolve(),
-    warn: (text) => expect.unreachable(text),
     onError: (error) => expect.unreachable(String(error)),
     ...options,
   });
@@ -56,18 +55,10 @@ it("counts a value once that goes to several places, and leaves out the half lin
   expect(await watch.finish(false)).toEqual({ last: { step: 2, value: "2" }, rungs: [] });
 });
 
-it("warns once, while the trial runs, if a pattern matches only a part of a number", async () => {
-  const warn = vi.fn<MetricWatchOptions["warn"]>(async () => undefined);
-  const { watch, write } = setUp({ metric: { name: String.raw`acc (\d+)`, goal: "maximize" }, warn });
-  write("out", "acc 0\n");
-  await watch.look();
-  expect(warn).not.toHaveBeenCalled();
-  write("out", "acc 0.93\n");
-  await watch.look();
-  expect(warn).toHaveBeenCalledWith(expect.stringContaining("0.93, which counts as 0"));
-  write("out", "acc 0.95\n");
-  await watch.finish(true);
-  expect(warn).toHaveBeenCalledOnce();
+it("reads the whole number if a pattern matches only a part of it", async () => {
+  const { watch, write } = setUp({ metric: { name: String.raw`acc (\d+)`, goal: "maximize" } });
+  write("out", "acc 0\nacc 0.93\n");
+  expect(await watch.finish(true)).toMatchObject({ last: { value: "0.93" } });
 });
 
 it("leaves out the event files of earlier jobs", async () => {

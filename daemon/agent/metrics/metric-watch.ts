@@ -40,7 +40,6 @@ export interface MetricWatchOptions {
   readonly user: string | undefined;
   readonly owner: number | null;
   readonly saveCurve: (points: readonly MetricPoint[]) => Promise<void>;
-  readonly warn: (text: string) => Promise<void>;
   readonly onError: (error: unknown) => void;
 }
 
@@ -68,7 +67,6 @@ export class MetricWatch {
   readonly #looks = new SerialQueue();
   #reading: MetricReading = { rungs: [] };
   #saved: MetricPoint | undefined;
-  #warned: Promise<void> | undefined;
   #nextSearchMs = 0;
   #hasBegun = false;
   #hasFailed = false;
@@ -131,11 +129,6 @@ export class MetricWatch {
     });
   }
 
-  /** Waits until the leader has the warning, if there is one. Never rejects. */
-  async flushWarning(): Promise<void> {
-    await this.#warned;
-  }
-
   async #publish(): Promise<void> {
     const sources: readonly Source[] = [...this.#outputs, this.#events];
     // A single value may be a setting, or a summary at the end.
@@ -144,8 +137,6 @@ export class MetricWatch {
       sources.find(({ curve, reader }) => curve.length > 0 || reader?.pending);
     if (source === undefined) return;
     this.#reading = source.curve.reading(source.reader?.pending);
-    const warning = source.reader?.warning;
-    if (warning !== undefined) this.#warned ??= this.#options.warn(warning).catch(this.#onError);
     const points = source.curve.points();
     if (points.at(-1) === this.#saved) return;
     this.#saved = points.at(-1);

@@ -35,7 +35,6 @@ export function watchTrial(
     user,
     owner,
     saveCurve: (points) => saveCurve(join(handle.dir, USAGE_FOLDER_NAME), owner, points),
-    warn: (text) => context.storage.warn(entry, "partialMetric", text),
     onError: (error) => context.log(`the metric of attempt ${handle.id}: ${String(error)}`, "warn"),
   });
 }

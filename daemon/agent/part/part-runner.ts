@@ -405,7 +405,6 @@ export class PartRunner implements GpuHolder {
       await this.#noticeRecorded;
       const saved = await this.#saveWork(exits);
       await this.#limits.report(exits);
-      await this.#metric?.flushWarning();
       // The report lets the next attempt begin, so the work must be safe by now.
       await this.#recordStop({ ...saved, ...(reading && { reading }) });
       await this.#cleanUp();
