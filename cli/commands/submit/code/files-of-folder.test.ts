@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import {
   appendFileSync,
+  chmodSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -34,6 +35,14 @@ const names = (below = "", options: ListOptions = {}): readonly string[] =>
   filesOfFolder(join(folder, below), options).files.map(({ path }) => path);
 const warnings = (...named: readonly string[]): string =>
   [...filesOfFolder(folder, { named }).warnings].join("\n");
+
+/** Root reads everything, unless it gives up these capabilities. */
+function listAsUser(): string {
+  const list = "console.log((await import(process.argv[1])).filesOfFolder(process.argv[2]).files)";
+  const node = [process.execPath, "-e", list, join(import.meta.dirname, "files-of-folder.ts"), folder];
+  const drop = process.geteuid?.() === 0 ? ["setpriv", "--bounding-set=-dac_override,-dac_read_search"] : [];
+  return execFileSync("env", [...drop, ...node], { encoding: "utf8", stdio: "pipe" });
+}
 
 function git(...words: readonly string[]): void {
   execFileSync("git", ["-c", "user.name=test", "-c", "user.email=test@localhost", ...words], {
@@ -140,6 +149,16 @@ describe("a checkout", () => {
     mkdirSync(join(folder, "lib"));
     expect(names()).toEqual(["lib"]);
     expect(warnings()).toContain("the submodule lib is empty");
+  });
+
+  it("is refused if it has a folder that cannot be read, unless a rule leaves that out", () => {
+    put("shards/1/a.bin");
+    put("shards/2/a.bin");
+    chmodSync(join(folder, "shards/2"), 0);
+    expect(listAsUser).toThrow(/shards\/2 cannot be uploaded: it cannot be read.*\.gpumeshignore/);
+    put(".gpumeshignore", "shards/2");
+    expect(listAsUser()).toContain("shards/1/a.bin");
+    chmodSync(join(folder, "shards/2"), 0o700);
   });
 
   it("is taken as it is on the disk", () => {

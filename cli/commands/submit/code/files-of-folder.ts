@@ -244,11 +244,7 @@ class FolderWalk {
       const entries = readdirSync(folder, { withFileTypes: true });
       return entries.toSorted((one, other) => (one.name < other.name ? -1 : 1));
     } catch (error) {
-      const why = `cannot be read (${(error as Error).message})`;
-      if (this.#rulesIn(folder).checkout === null) throw this.#refusal(folder, why);
-      // Git too only warns.
-      this.#warnings.add(`${this.#shown(folder)} ${why}, so it is empty in the copy`);
-      return [];
+      throw this.#refusal(folder, `cannot be read (${(error as Error).message})`);
     }
   }
 
