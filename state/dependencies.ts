@@ -227,10 +227,10 @@ function readEnds(view: StateView, wait: Wait): (index: number) => "open" | End 
 }
 
 /** The tasks that other jobs wait for one by one. */
-function followedMembers(state: State, id: JobId): Iterable<JobId> {
-  return indexesOf(state.array(id)?.indexes ?? [])
+export function followedMembers(view: StateView, id: JobId): IteratorObject<JobId> {
+  return indexesOf(view.array(id)?.indexes ?? [])
     .map((index) => memberId(id, index))
-    .filter((member) => !Iterator.from(state.dependentsOf(member)).next().done);
+    .filter((member) => !Iterator.from(view.dependentsOf(member)).next().done);
 }
 
 interface TargetProgress {

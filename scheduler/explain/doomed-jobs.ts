@@ -1,13 +1,13 @@
 import { given } from "../../model/defined.ts";
 import type { JobId } from "../../model/ids.ts";
-import { contains, indexesOf } from "../../model/index-set.ts";
+import { contains } from "../../model/index-set.ts";
 import { formatJobNumber } from "../../model/job/advised-commands.ts";
 import { listOwnDependencies, memberId } from "../../model/job/job-array.ts";
 import type { Wait } from "../../model/job/job.ts";
 import { NEW_JOB } from "../../model/job/rerun-line.ts";
 import { shellWord } from "../../model/text/shell-word.ts";
 import type { StateView } from "../../state/state-view.ts";
-import { endOf } from "../../state/dependencies.ts";
+import { endOf, followedMembers } from "../../state/dependencies.ts";
 
 const NAMED_MAX = 5;
 
@@ -51,8 +51,8 @@ export function describeDoomed(
 /** The waiting jobs and arrays that need the success of this job itself. */
 function findDependents(view: StateView, id: JobId): Set<JobId> {
   const { member } = view.job(id)?.spec ?? {};
-  const tasks = [...indexesOf(view.array(id)?.indexes ?? [])].map((index) => memberId(id, index));
-  const ending = new Set([id, member?.array ?? id, ...tasks.filter((task) => endOf(view, task) === "open")]);
+  const tasks = followedMembers(view, id).filter((task) => endOf(view, task) === "open");
+  const ending = new Set([id, member?.array ?? id, ...tasks]);
   const dependents = new Set([...ending].flatMap((one) => [...view.dependentsOf(one)]));
   return new Set(
     [...dependents].flatMap((other) =>
