@@ -1,5 +1,6 @@
 import { dirname } from "node:path";
 import type { Command } from "commander";
+import { whySubmitIsTooLarge } from "../../../model/job/submit-size.ts";
 import { note, present, withMesh, type Bind, type Cli, type GlobalOptions } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { visibleLines } from "../../output/visible.ts";
@@ -160,6 +161,9 @@ async function submitSeveral(
       withOptions(text, withCallerValues(cli, options), (line) => note(cli, `${paths[nth]}: ${line}`)),
     ),
   );
+  // Checking so many files would take long.
+  const tooLarge = whySubmitIsTooLarge(asked.map((jobFile) => ({ jobFile })));
+  if (tooLarge !== null) throw new CliError(tooLarge, EXIT.usage);
   const pipeline = await readPipeline(asked);
   if (pipeline.some(({ faults }) => faults.length > 0)) return printFileFaults(cli, options, paths, pipeline);
   const downloadFrom = await findDownloadFolders(options, asked);
