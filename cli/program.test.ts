@@ -22,6 +22,7 @@ describe("gpumesh job list and show", () => {
           arrayId: 0,
           sweepId: 0,
           cursor: 0,
+          withoutSpec: true,
         });
         reply(null, { jobs: [hostile], more: 7, cursor: 2 });
       },
