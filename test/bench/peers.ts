@@ -14,26 +14,32 @@ import { readRawLog } from "./raw-log.ts";
  * nothing, and submits beside etcd's writes. All runs in a network namespace, so it needs root.
  *
  *   --rounds N   each metric is the median of so many (5)
+ *   --jobs       only the empty jobs
  *   --commands   only the commands in a loop, beside Slurm and Nomad where they are installed
  */
 export async function run({ rawFile, flags }: BenchArguments): Promise<BenchResult> {
   const { values } = parseArgs({
     args: [...flags],
-    options: { rounds: { type: "string", default: "5" }, commands: { type: "boolean", default: false } },
+    options: {
+      rounds: { type: "string", default: "5" },
+      commands: { type: "boolean", default: false },
+      jobs: { type: "boolean", default: false },
+    },
   });
   if (!/^[1-9]\d*$/.test(values.rounds))
     throw new Error(`--rounds wants a whole number above 0: ${values.rounds}`);
   const slurmMissing = whyNot("slurm");
-  const missing = slurmMissing ?? etcdMissing();
+  const missing = slurmMissing ?? (values.jobs ? null : etcdMissing());
   if (missing !== null && !values.commands) throw new Error(missing);
   if (slurmMissing !== undefined) console.error(`Slurm is left out: ${slurmMissing}`);
-  if (!hasNomad()) console.error("Nomad is left out: there is no nomad on PATH; conda-forge has it");
+  if (!values.jobs && !hasNomad())
+    console.error("Nomad is left out: there is no nomad on PATH; conda-forge has it");
   const main = [
     process.execPath,
     join(import.meta.dirname, "peers/main.ts"),
     rawFile,
     values.rounds,
-    values.commands ? "commands" : "all",
+    values.commands ? "commands" : values.jobs ? "jobs" : "all",
   ];
   const words = ["--net", "--uts", "sh", "-ec", `${SLURM_NETWORK}; hostname bench; exec "$@"`, "sh", ...main];
   const { status } = spawnSync("unshare", words, { stdio: "inherit" });

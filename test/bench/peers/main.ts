@@ -14,7 +14,7 @@ import { hasNomad, startNomad } from "./nomad.ts";
 import { startSlurm } from "./slurm.ts";
 import { afterCrash, atRest, onFreeNodes, onFullNodes, typed, type Metrics } from "./trials.ts";
 
-/** The part of `bench -- peers` that runs in its network namespace. The arguments are the file for the events, the number of rounds, and `all` or `commands`. */
+/** The part of `bench -- peers` that runs in its network namespace. The arguments are the file for the events, the number of rounds, and `all`, `jobs` or `commands`. */
 const [rawFile = "", rounds = "", scope = ""] = process.argv.slice(2);
 const IN_FLIGHT = 64;
 const LOAD_MS = 2_000;
@@ -34,9 +34,14 @@ try {
     gpumesh,
     ...(whyNot("slurm") === undefined ? [own(await startSlurm(join(folder, "slurm")))] : []),
   ];
-  const nomad = hasNomad() ? own(await startNomad(join(folder, "nomad"))) : null;
-  for await (const [system, metrics] of commandLoops(systems, nomad, Number(rounds))) keep(system, metrics);
-  await nomad?.stop();
+  if (scope === "jobs")
+    for (let round = 0; round < Number(rounds); round++)
+      for (const system of systems) keep(system.name, await onFreeNodes(system));
+  else {
+    const nomad = hasNomad() ? own(await startNomad(join(folder, "nomad"))) : null;
+    for await (const [system, metrics] of commandLoops(systems, nomad, Number(rounds))) keep(system, metrics);
+    await nomad?.stop();
+  }
   if (scope === "all") await compareSystems(gpumesh, systems);
 } finally {
   raw.close();
