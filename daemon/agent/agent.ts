@@ -188,9 +188,16 @@ export class Agent {
   /** The part of an attempt, stopped or not, for its remote shell and its logs. */
   part(job: JobId, attemptNumber: number): PartRunner | undefined {
     const key = attemptKey(job, attemptNumber);
+    const entry = this.entry(job, attemptNumber);
+    return entry && (this.#parts.get(key) ?? new PartRunner(this.#context(key), entry));
+  }
+
+  /** The entry of that part. For one that is over, this takes much less time than `part`. */
+  entry(job: JobId, attemptNumber: number): AssignedEntry | undefined {
+    const key = attemptKey(job, attemptNumber);
     const entry = this.#ledger.get(key);
     if (entry === undefined || entry.kind === "tombstone") return undefined;
-    return this.#parts.get(key) ?? new PartRunner(this.#context(key), entry);
+    return this.#parts.get(key)?.entry ?? entry;
   }
 
   /**

@@ -4,11 +4,10 @@ import type { ListJobFilesRequest__Output } from "../../../proto/gen/gpumesh/v1/
 import type { ReadJobFileRequest__Output } from "../../../proto/gen/gpumesh/v1/ReadJobFileRequest.ts";
 import { jobId } from "../../../model/ids.ts";
 import type { LogShipper } from "../../artifacts/logs/log-shipper.ts";
-import type { PartRunner } from "../part/part-runner.ts";
 import type { Agent } from "../agent.ts";
-import { attemptKey, type AssignedEntry } from "../ledger.ts";
+import { attemptKey, entryKey, type AssignedEntry } from "../ledger.ts";
 import { writtenFolders, type JobPlaces } from "./job-files.ts";
-import { listJobFiles, readJobFile, type ListedFiles } from "./serve-job-files.ts";
+import { listJobFiles, readJobFile, type ListedFiles, type Writer } from "./serve-job-files.ts";
 import { hasRebootMark } from "../../artifacts/results/reboot-mark.ts";
 import { restoreLogs } from "./restore-logs.ts";
 
@@ -29,8 +28,8 @@ export class JobFilesService {
 
   /** Null if this node no longer has the attempt's folder. */
   written(job: number, attempt: number): ReturnType<typeof writtenFolders> | null {
-    const part = this.#agent.part(jobId(job), attempt);
-    const written = part && writtenFolders(this.#places, part.entry);
+    const entry = this.#agent.entry(jobId(job), attempt);
+    const written = entry && writtenFolders(this.#places, entry);
     return written && existsSync(written.dir) ? written : null;
   }
 
@@ -45,24 +44,27 @@ export class JobFilesService {
   }
 
   async *list(request: ListJobFilesRequest__Output, signal: AbortSignal): AsyncGenerator<ListedFiles, void> {
-    const part = this.#part(request);
-    if (hasRebootMark(part.handle.dir)) {
-      await restoreLogs(this.#shipper, part, part.logs());
+    const writer = this.#writer(request);
+    if (hasRebootMark(writtenFolders(this.#places, writer.entry).dir)) {
+      const part = this.#agent.part(writer.entry.job, request.attempt);
+      if (part !== undefined) await restoreLogs(this.#shipper, part, part.logs());
       yield { mayBeTruncated: true };
     }
-    yield* listJobFiles(this.#places, part, request, signal);
+    yield* listJobFiles(this.#places, writer, request, signal);
   }
 
   async *read(request: ReadJobFileRequest__Output, signal: AbortSignal): AsyncGenerator<FilePiece, void> {
-    const part = this.#part(request);
-    const neighbors = { parts: () => this.#agent.parts(), endedAtMs: this.#agent.endedAtMs(part.name) };
-    yield* readJobFile(this.#places, part, neighbors, request, signal);
+    const writer = this.#writer(request);
+    const endedAtMs = this.#agent.endedAtMs(entryKey(writer.entry));
+    const neighbors = { parts: () => this.#agent.parts(), endedAtMs };
+    yield* readJobFile(this.#places, writer, neighbors, request, signal);
   }
 
-  #part({ jobId: job, attempt }: { readonly jobId: number; readonly attempt: number }): PartRunner {
-    const part = this.#agent.part(jobId(job), attempt);
-    if (part === undefined || (part.entry.kind === "stopped" && this.#isWiped(part.entry)))
+  #writer({ jobId: job, attempt }: { readonly jobId: number; readonly attempt: number }): Writer {
+    const entry = this.#agent.entry(jobId(job), attempt);
+    if (entry === undefined || (entry.kind === "stopped" && this.#isWiped(entry)))
       throw new Error(`${NO_FILES} of attempt ${attempt} of job ${job}`);
-    return part;
+    const part = entry.kind === "stopped" ? undefined : this.#agent.part(entry.job, attempt);
+    return part ?? { entry, checkpointLocation: null, pids: () => [], isInterrupted: false };
   }
 }

@@ -23,7 +23,7 @@ import type { WrittenFolder } from "../../artifacts/results/made-results.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import { isLink } from "../part/job-folder.ts";
 import type { PartContext } from "../part/part-context.ts";
-import { planPart } from "../part/part-plan.ts";
+import { planPart, type PartPlan } from "../part/part-plan.ts";
 
 /** Exists in the attempt's folder once all inputs are in the working directory. */
 export const INPUTS_MARK = "code.inputs";
@@ -75,7 +75,7 @@ export function writtenFolders(places: JobPlaces, entry: AssignedEntry) {
     owner,
     copies,
     projectCopies,
-  } = planPart(places, entry);
+  } = planOnce(places, entry);
   const folders: WrittenFolder[] = [{ name: USAGE_FOLDER_NAME, path: join(dir, USAGE_FOLDER_NAME) }];
   const checkpoint = (launch.kind === "launch" && entry.spec.checkpoint && launch.checkpoint?.path) || null;
   const written = {
@@ -126,4 +126,17 @@ export function writtenFolders(places: JobPlaces, entry: AssignedEntry) {
   else if (workingDirectory === dir) folders.unshift({ ...code, path: dir, except: ofMesh });
   const isListed = folders.some(({ path }) => isWithin(workingDirectory, path));
   return { ...written, ofMesh, inPlace: isListed ? "" : workingDirectory };
+}
+
+const PLANS_MAX = 16;
+const plans = new Map<AssignedEntry, { readonly places: JobPlaces; readonly plan: PartPlan }>();
+
+/** One request for a file, or the end of one part, asks for its folders several times. An entry's folders never change. */
+function planOnce(places: JobPlaces, entry: AssignedEntry): PartPlan {
+  const known = plans.get(entry);
+  if (known?.places === places) return known.plan;
+  const plan = planPart(places, entry);
+  plans.set(entry, { places, plan });
+  for (const oldest of plans.keys()) if (plans.size > PLANS_MAX) plans.delete(oldest);
+  return plan;
 }

@@ -56,7 +56,7 @@ const VERSIONS_OF_STATUS = 3;
 /** As in `model-00002-of-00004.safetensors`. */
 const SHARD = /\d-of-\d[^/]*$/;
 
-type Writer = Pick<PartRunner, "entry" | "checkpointLocation" | "pids" | "isInterrupted">;
+export type Writer = Pick<PartRunner, "entry" | "checkpointLocation" | "pids" | "isInterrupted">;
 
 /** The node's knowledge of the others that may write into the folder of a job in place. */
 export interface Neighbors {
