@@ -10,6 +10,7 @@ const ENTRIES = {
   "cli/client/main": "cli/client/client.ts",
   "daemon/main": "daemon/main.js",
   "daemon/checkpoints/snapshots/lane-main": "daemon/checkpoints/snapshots/lane-main.js",
+  "daemon/executor/fork-server/main": "daemon/executor/fork-server/main.js",
   "daemon/guarded-fs/main": "daemon/guarded-fs/main.js",
   "daemon/workers/worker-main": "daemon/workers/worker-main.js",
 };

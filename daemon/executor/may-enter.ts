@@ -1,6 +1,6 @@
-import { execFile } from "node:child_process";
 import { placeholderTest } from "../../model/command-line/placeholder.ts";
-import { asUser, runAs } from "./run-as.ts";
+import { startProgram } from "./fork-server/fork-server.ts";
+import { dropPrivileges, runAs } from "./run-as.ts";
 import { files } from "../guarded-fs/files.ts";
 
 const ENTER_MS_MAX = 2_000;
@@ -22,9 +22,11 @@ async function succeeds(script: string, path: string, user: string | undefined):
   // On a file system that hangs, the child below could not be ended.
   const found = await files.look(path).catch(() => null);
   if (found === null || found.isFile) return false;
-  const argv = ["/bin/sh", "-c", script, "sh", path];
-  const [program = "", ...words] = as.kind === "user" ? asUser(as.user, argv) : argv;
-  return new Promise((resolve) => {
-    execFile(program, words, { env: {}, timeout: ENTER_MS_MAX }, (error) => resolve(error === null));
-  });
+  const rights = as.kind === "user" ? dropPrivileges(as.user) : [];
+  const program = startProgram({ argv: [...rights, "/bin/sh", "-c", script, "sh", path], env: {} });
+  using _ = setTimeout(() => program.kill("SIGTERM"), ENTER_MS_MAX);
+  return await program.ended.then(
+    ({ code }) => code === 0,
+    () => false,
+  );
 }

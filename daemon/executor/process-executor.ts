@@ -34,7 +34,6 @@ import { untilFolderShows } from "./folder-watch.ts";
 import { linkView, unlinkView } from "./job-view.ts";
 import { findLaunchTools, renderLaunch, type LaunchTools } from "./shim/launch-file.ts";
 import { defaultPidsMax, LimitGroups } from "./processes/limit-groups.ts";
-import { withNameless } from "./shim/nameless-file.ts";
 import { askUnguarded, endProcesses, isPartGone, KILL_MS_MAX } from "./processes/part-ending.ts";
 import {
   existingCommand,
@@ -368,9 +367,7 @@ export class ProcessExecutor implements Executor {
       };
       const { settings, script } = renderLaunch(part, command, places, this.#tools);
       folder.create(settings);
-      spawned = withNameless(dirname(record.deadlineFile), script, (scriptFile) =>
-        spawnShim(this.#shimDir, folder.path, scriptFile),
-      );
+      spawned = spawnShim(this.#shimDir, folder, { folder: dirname(record.deadlineFile), text: script });
     }
     const giveUpAtMs = adopted ? bootClockMs() + SHIM_APPEAR_MS_MAX : Infinity;
     const startedAtMs = await untilFolderShows(

@@ -1,6 +1,7 @@
 import { chownSync, mkdirSync, readFileSync, renameSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { findProcesses } from "../../runtime/find-processes.ts";
 import type { PartHandle } from "./executor.ts";
 import { PartFolder } from "./part-folder.ts";
 import { ProcessExecutor } from "./process-executor.ts";
@@ -32,8 +33,11 @@ describe("under a service manager", () => {
     async () => {
       const before = serviceOf("self") ?? "";
       const service = `/gm-test-${process.pid}.service`;
-      const join1 = (group: string): void =>
-        writeFileSync(join(ofSystemd ?? "", group, "cgroup.procs"), String(process.pid));
+      // The fork server is a part of the daemon.
+      const join1 = (group: string): void => {
+        for (const pid of [process.pid, ...findProcesses(`fork-server/main.js\0${process.pid}\0`)])
+          writeFileSync(join(ofSystemd ?? "", group, "cgroup.procs"), String(pid));
+      };
       mkdirSync(join(ofSystemd ?? "", service));
       join1(service);
       try {

@@ -45,6 +45,7 @@ function folderOf({ name }: Layer): string {
 const FILE_LAYERS = new Set([
   "scheduler/cycle",
   "daemon/main",
+  "daemon/executor/fork-server/main",
   "daemon/workers/worker-main",
   "daemon/checkpoints/snapshots/lane-main",
   ...PURE_RUNTIME,

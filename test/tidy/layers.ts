@@ -92,6 +92,7 @@ const daemonLayers: readonly Layer[] = [
     ...wholeScheduler,
   ]),
   layer("daemon/executor", ["daemon/guarded-fs", "model"]),
+  layer("daemon/executor/fork-server/main", ["daemon/executor", "package"]),
   layer("daemon/hardware", ["daemon/guarded-fs", "model", "daemon/hardware/nvidia-smi-parser"]),
   layer("daemon/agent", [
     "daemon/hub",

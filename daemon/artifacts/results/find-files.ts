@@ -1,8 +1,9 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { opendir } from "node:fs/promises";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { asUser, findUser } from "../../executor/run-as.ts";
+import { errorMessage } from "../../../runtime/errors.ts";
+import { startProgram } from "../../executor/fork-server/fork-server.ts";
+import { dropPrivileges, findUser } from "../../executor/run-as.ts";
+import { listSmallFolder } from "./list-small-folder.ts";
 import type { WrittenFolder } from "./made-results.ts";
 import { JOURNAL_PREFIX } from "../../../model/job/upload-list.ts";
 import { REBOOT_MARK } from "./reboot-mark.ts";
@@ -56,7 +57,7 @@ export function findArguments({
   return ["-H", path, ...pruned, "(", "-type", "f", "-o", "-type", "l", ")", ...newer];
 }
 
-interface FindOptions {
+export interface FindOptions {
   readonly prefix?: string;
   readonly encoding?: BufferEncoding;
   readonly onlyUnreadable?: boolean;
@@ -71,17 +72,23 @@ interface FindOptions {
 export async function* findFiles(
   folder: Omit<WrittenFolder, "name">,
   user: string | undefined,
-  { prefix = "", encoding = "utf8", onlyUnreadable = false }: FindOptions = {},
+  options: FindOptions = {},
 ): AsyncGenerator<FoundFile[], void> {
   const found = user === undefined ? undefined : findUser(user);
   const isOther = found !== undefined && found.uid !== process.getuid?.();
+  const few = await listSmallFolder(folder, isOther ? found.uid : undefined, options);
+  if (few !== null) {
+    if (few.length > 0) yield few;
+    return;
+  }
+  const { prefix = "", encoding = "utf8", onlyUnreadable = false } = options;
   const filter = onlyUnreadable ? ["-type", "f", "!", "-readable", "!", "-empty"] : [];
   const actions = [...filter, ...PRINT_FILE, "-o", ...IS_LOCKED_FOLDER, ...PRINT_FOLDER];
   const argv = ["/usr/bin/find", ...findArguments(folder), ...actions];
-  const [program = "", ...words] = isOther ? asUser(found, argv) : argv;
-  const child = spawn(program, words, { env: { LC_ALL: "C" }, stdio: ["ignore", "pipe", "ignore"] });
-  await once(child, "spawn");
-  const exit = once(child, "exit");
+  const child = startProgram({
+    argv: isOther ? [...dropPrivileges(found), ...argv] : argv,
+    env: { LC_ALL: "C" },
+  });
   const fault = (why: string): Error => new Error(`the files in ${folder.path} cannot be listed: ${why}`);
   const giveUp = (): void => void child.stdout.destroy(fault(`no answer for ${SILENT_MS_MAX / 1_000} s`));
   let [rest, silence] = ["", setTimeout(giveUp, SILENT_MS_MAX)];
@@ -117,8 +124,10 @@ export async function* findFiles(
       await nextTurn();
       silence = setTimeout(giveUp, SILENT_MS_MAX);
     }
-    await exit;
-    if (child.signalCode !== null) throw fault(`find ended with ${child.signalCode}`);
+    const { signal } = await child.ended.catch((error: unknown) => {
+      throw fault(errorMessage(error));
+    });
+    if (signal !== null) throw fault(`find ended with ${signal}`);
   } finally {
     clearTimeout(silence);
     child.kill("SIGKILL");

@@ -1,7 +1,8 @@
-import { spawn } from "node:child_process";
 import { mkdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { withoutInheritedFiles } from "../processes/inherited-files.ts";
+import { errorMessage } from "../../../runtime/errors.ts";
+import { startProgram } from "../fork-server/fork-server.ts";
+import type { CommandFolder } from "../part-folder.ts";
 import { systemPath } from "../processes/system-programs.ts";
 
 /**
@@ -33,19 +34,22 @@ export interface SpawnedShim {
  * Runs the shim of a command in its own session. It shares nothing with the daemon: no open file, variable,
  * folder or group.
  *
- * @param scriptFile is open as file 3 in the shim
+ * @param script is open as file 3 in the shim; `folder` is as in `withNameless`
  */
-export function spawnShim(shimDir: string, commandFolder: string, scriptFile: number): SpawnedShim {
+export function spawnShim(
+  shimDir: string,
+  command: CommandFolder,
+  script: { readonly folder: string; readonly text: string },
+): SpawnedShim {
   const spawned: SpawnedShim = { ended: null };
-  const [program, ...words] = withoutInheritedFiles(["/bin/sh", join(shimDir, "shim.sh"), commandFolder]);
-  const child = spawn(program, words, {
-    detached: true,
-    stdio: ["ignore", "ignore", "ignore", scriptFile],
-    cwd: "/",
-    env: { PATH: systemPath },
-  });
-  child.once("error", (error) => (spawned.ended = String(error)));
-  child.once("exit", (code, signal) => (spawned.ended = `shim.sh ended with ${signal ?? code}`));
-  child.unref();
+  const argv = ["/bin/sh", join(shimDir, "shim.sh"), command.path];
+  const run = () => startProgram({ argv, env: { PATH: systemPath }, detached: script }).ended;
+  run()
+    // A fork server that has died may have started the shim or not. Of two shims only one goes on.
+    .catch((error: unknown) => (command.isTakenUp ? Promise.reject(error) : run()))
+    .then(
+      ({ code, signal }) => (spawned.ended = `shim.sh ended with ${signal ?? code}`),
+      (error: unknown) => (spawned.ended = errorMessage(error)),
+    );
   return spawned;
 }

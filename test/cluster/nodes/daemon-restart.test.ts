@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { findProcesses } from "../../../runtime/find-processes.ts";
 import { LogFollower } from "../../harness/log-follower.ts";
 import { countLines, writeLinePrinter } from "../../harness/rank-scripts.ts";
 import { commandOf } from "../../harness/test-daemon.ts";
@@ -49,6 +50,24 @@ describe("a daemon that is killed and started again", () => {
     const daemon = mesh.daemon("n1");
     await daemon.stop();
     expect(ranksOf(job.script)).toEqual([rank]);
+    await daemon.start();
+    writeFileSync(job.finish, "");
+    expect((await mesh.succeeded(job.id)).attempts).toHaveLength(1);
+  });
+
+  it("loses no command with its fork server, and leaves no fork server behind", async () => {
+    const job = await startPrinter("without-fork-server", 0);
+    const daemon = mesh.daemon("n1");
+    const words = `fork-server/main.js\0${daemon.pid}\0`;
+    expect(findProcesses(words)).toHaveLength(1);
+    for (const pid of findProcesses(words)) process.kill(pid, "SIGKILL");
+    await mesh.succeeded(
+      await mesh.submit({ slotsPerNode: 1, customToolkitSettings: { commandLine: "true" } }),
+    );
+    expect(findProcesses(words)).toHaveLength(1);
+
+    await daemon.kill();
+    await mesh.until(() => findProcesses(words).length === 0, "the end of the fork server");
     await daemon.start();
     writeFileSync(job.finish, "");
     expect((await mesh.succeeded(job.id)).attempts).toHaveLength(1);

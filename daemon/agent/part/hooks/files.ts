@@ -15,6 +15,7 @@ import type { PartPlan } from "../part-plan.ts";
 import { makeSetupsFolder } from "../code-setup/setups-folder.ts";
 import { cleanUp } from "./clean-up.ts";
 import { READY, readyUnless, type PreparationHook } from "./hook.ts";
+import { runScript } from "./run-script.ts";
 import { whyUnusable } from "../../../executor/mesh-account.ts";
 
 /** The executor's records, and the job's folders and files. */
@@ -42,7 +43,7 @@ export function filesOf(
           await files.mustAnswer(path);
         if (as.kind === "user" && spec.account !== undefined)
           await makeCommonFolders(as.user, launch, `/${spec.workspace}/${spec.experiment}`, job);
-        if (as.kind === "user") await makeFor(as.user, launch);
+        if (as.kind === "user") await makeFor(as.user, setup.user, launch);
         else await make(launch);
         return READY;
       } catch (error) {
@@ -101,9 +102,20 @@ async function makeCommonFolders(
  * The job's own user makes the job's folders. So the folders are where that user may write, and a link that the user
  * has made cannot lead root elsewhere. The files are directly in the attempt folder, which root has made.
  */
-async function makeFor(user: User, { directories, files: own }: PartLaunch): Promise<void> {
-  const made = directories.map((directory) => files.makeFolder(directory, asUser(user, [])));
-  await Promise.all(made).catch(async (error: unknown) => {
+async function makeFor(
+  user: User,
+  userName: string | undefined,
+  { directories, files: own }: PartLaunch,
+): Promise<void> {
+  const makeAll = async (): Promise<void> => {
+    // One process makes all those whose file system cannot hang.
+    const local = directories.filter((directory) => files.ownPath(directory) !== null);
+    const fault = local.length === 0 ? null : await runScript('exec mkdir -p -- "$@"', local, userName);
+    if (fault !== null) throw new Error(fault);
+    const others = directories.filter((directory) => !local.includes(directory));
+    await Promise.all(others.map((directory) => files.makeFolder(directory, asUser(user, []))));
+  };
+  await makeAll().catch(async (error: unknown) => {
     if (error instanceof FileSystemHangs) throw error;
     const closed = await closedFolder(user, directories);
     const said = errorMessage(error);

@@ -1,7 +1,6 @@
-import childProcess from "node:child_process";
 import { readlinkSync, writeFileSync } from "node:fs";
 import { open, type FileHandle } from "node:fs/promises";
-import { syncBuiltinESMExports } from "node:module";
+import { Socket } from "node:net";
 import { join } from "node:path";
 import { afterEach, expect, it, vi } from "vitest";
 import { hasRebootMark } from "../../../artifacts/results/reboot-mark.ts";
@@ -9,10 +8,7 @@ import { cleanUp, RUNS } from "../../testing/agent.fixture.ts";
 import { FAILS, nodeWith, pass } from "../../testing/part.fixture.ts";
 
 afterEach(cleanUp);
-afterEach(() => {
-  vi.restoreAllMocks();
-  syncBuiltinESMExports();
-});
+afterEach(() => vi.restoreAllMocks());
 
 it.for(Object.entries({ fails: FAILS, "is stopped": RUNS }))(
   "syncs the files and logs of a job that %s before it reports the end",
@@ -32,13 +28,13 @@ it.for(Object.entries({ fails: FAILS, "is stopped": RUNS }))(
     ) {
       if (!node.said.includes("stopped")) synced.push(readlinkSync(`/proc/self/fd/${this.fd}`));
     });
-    const programs = vi.spyOn(childProcess, "execFile");
-    syncBuiltinESMExports();
+    const toForkServer = vi.spyOn(Socket.prototype, "write");
     await node.part.stop(0);
     expect(synced.filter((path) => path.includes("/logs/"))).toEqual([log.stdoutPath]);
-    expect(programs.mock.calls.map(([, words]) => words)).toContainEqual(
-      expect.arrayContaining([expect.stringContaining("sync "), code]),
-    );
+    const syncs = toForkServer.mock.calls
+      .map(([line]) => String(line))
+      .filter((line) => line.includes("sync "));
+    expect(syncs).toContainEqual(expect.stringContaining(JSON.stringify(code)));
   },
 );
 
