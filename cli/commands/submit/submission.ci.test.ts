@@ -380,6 +380,21 @@ describe("the working directory", () => {
     expect(await bench.run(["run", "-d", "python3", "t.py"])).toMatchObject({ exitCode: 1 });
   });
 
+  it.each([
+    ["run -d python3 -m pkg", ""],
+    ["run -d pytest", ""],
+    ["run -d --setup make train", ""],
+    ["job submit -", "{command: pytest}"],
+  ])("stops %s %s if it is too large, since an installed version might run", async (words, stdin) => {
+    truncateSync(join(project, "t.py"), 2 ** 31);
+    expect(await bench.run(words.split(" "), stdin)).toMatchObject({
+      exitCode: 1,
+      stderr: expect.stringMatching(/more than 1 GiB.*installed version.*--no-upload/s),
+    });
+    await submit(words.replace(/-d|submit/, "$& --no-upload"), stdin);
+    expect(sent.code).toBeFalsy();
+  });
+
   it("does not hold a script above it, which is named", async () => {
     touch("../up.py");
     expect(await submit("run -d python3 ../up.py")).toContain(

@@ -15,6 +15,8 @@ export interface FolderNeed {
   readonly workdir: string | undefined;
   /** The job names no file of the folder, so it may well run without it. */
   readonly isGuess: boolean;
+  /** The job imports or installs code by name, so without the folder it may run an installed version. */
+  readonly loadsCode?: boolean;
   readonly named: readonly string[];
   /** Its setup and its command, in the order in which they run. */
   readonly commandLines: readonly string[];
@@ -35,11 +37,11 @@ export function findFolderNeed(cwd: string, { command, setup, workdir }: JobComm
   const commandLines = [setup, command].filter((line) => line !== undefined);
   if (workdir !== undefined || named.some((path) => !path.startsWith("/")))
     return { workdir: workdir ?? filePath(".", folder), isGuess: false, named, commandLines };
-  const isGuess =
-    command !== undefined &&
-    !isCatchAll(folder) &&
-    (setup !== undefined || /\bpython[\d.]* (?:-\w+ )*-m|\bpytest\b/.test(command) || isInProject(folder));
-  return { workdir: isGuess ? filePath(".", folder) : undefined, isGuess, named, commandLines };
+  const mayGuess = command !== undefined && !isCatchAll(folder);
+  const loadsCode =
+    mayGuess && (setup !== undefined || /\bpython[\d.]* (?:-\w+ )*-m|\bpytest\b/.test(command));
+  const isGuess = loadsCode || (mayGuess && isInProject(folder));
+  return { workdir: isGuess ? filePath(".", folder) : undefined, isGuess, loadsCode, named, commandLines };
 }
 
 /** The need of several programs that run in one folder. */
@@ -47,7 +49,8 @@ export function joinFolderNeeds(needs: readonly FolderNeed[]): FolderNeed {
   const sure = needs.find(({ workdir, isGuess }) => workdir !== undefined && !isGuess);
   const { workdir, isGuess = false } = sure ?? needs.find((need) => need.isGuess) ?? {};
   const named = needs.flatMap((need) => need.named);
-  return { workdir, isGuess, named, commandLines: needs.flatMap((need) => need.commandLines) };
+  const loadsCode = isGuess && needs.some((need) => need.loadsCode);
+  return { workdir, isGuess, loadsCode, named, commandLines: needs.flatMap((need) => need.commandLines) };
 }
 
 function isInProject(folder: string): boolean {

@@ -257,8 +257,15 @@ async function chooseStart(cli: Cli, mesh: Mesh, request: PlaceRequest): Promise
   } catch (error) {
     // A job that would miss its data must not run with even less.
     if (!(error instanceof CliError) || error.exitCode === EXIT.usage) throw error;
+    if (request.loadsCode && !isOnKnownNodes)
+      throw new CliError(
+        `${error.message}\nWithout this folder, the job may run an installed version of its code. If it needs no file from here, add --no-upload.`,
+        error.exitCode,
+      );
     note(cli, `warning: the job gets no copy of the working directory, although ${cause}: ${error.message}`);
-    return isOnKnownNodes ? withoutCopy : { kind: "empty" };
+    if (!isOnKnownNodes) return { kind: "empty" };
+    // In place, a node that lacks the folder fails the job.
+    return request.loadsCode ? inPlace : withoutCopy;
   }
 }
 
