@@ -13,6 +13,7 @@ import { openRegistry, type TestRegistry } from "./testing/registry.fixture.ts";
 
 const part = { id: "12.1", dir: "/", token: "token-of-an-attempt" };
 const login = "ann:se:cret";
+const ann = { username: "ann", password: "se:cret" };
 
 describe("an image of a registry that wants credentials", () => {
   const config = mkdtempSync(join(tmpdir(), "gm-config-"));
@@ -63,7 +64,6 @@ describe("an image of a registry that wants credentials", () => {
       onPull: () => undefined,
       onPulled: async () => undefined,
     };
-    const ann = { username: "ann", password: "se:cret" };
     await prefetchImage(
       { name, digest: undefined, alwaysPulls: false, login: ann },
       hooks,
@@ -84,18 +84,22 @@ describe("an image of a registry that wants credentials", () => {
     await expect(making).rejects.toThrow("cancelled");
   });
 
+  const pulled = new PulledImages(join(config, "state"));
+  const run = async (image: string, own?: RegistryLogin): Promise<string> => {
+    const plan = { daemon: "private", part, setup: { image, folders: [], gpus: [] }, user: null, login: own };
+    const { resolved } = await makeContainer(plan, undefined, undefined, pulled);
+    await removeContainers("private", () => true);
+    return resolved?.id ?? "";
+  };
+
+  it("stays open to all jobs if the node had it before, as a local build that was pushed", async () => {
+    const id = await run(`${registry.host}/pushed/build:1`, ann);
+    expect(await run(id)).toBe(id);
+  });
+
   it("is closed to other jobs after a pull with a job's own credentials", async () => {
-    const pulled = new PulledImages(join(config, "state"));
     // Unlike the others, this image is new to the engine.
     const image = `${registry.host}/slow/private:1`;
-    const run = async (name: string, own?: RegistryLogin): Promise<string> => {
-      const setup = { image: name, folders: [], gpus: [] };
-      const plan = { daemon: "private", part, setup, user: null, login: own };
-      const { resolved } = await makeContainer(plan, undefined, undefined, pulled);
-      await removeContainers("private", () => true);
-      return resolved?.id ?? "";
-    };
-    const ann = { username: "ann", password: "se:cret" };
     rmSync(join(config, "config.json"), { force: true });
     registry.finish();
     const id = await run(image, ann);
@@ -107,5 +111,6 @@ describe("an image of a registry that wants credentials", () => {
     expect(await run(image)).toBe(id);
     registry.close();
     expect(await run(image, ann)).toBe(id);
+    await expect(run(image, { ...ann, password: "next" })).rejects.toMatchObject({ outage: "registry" });
   });
 });

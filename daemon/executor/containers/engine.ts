@@ -93,12 +93,12 @@ export function makeContainer(
             "no-container",
             `this node cannot give GPUs to containers: ${TOOLKIT_CURE}`,
           );
-        const before = await findImage(engine, reference);
+        const before = await listImageIds(engine);
         const onProgress = (progress: PullProgress): void =>
           onPull(`is pulling ${reference}${progress.text()}`);
         await pull(engine, reference, plan.login, onProgress, signal);
         const { Id } = await engine.getImage(reference).inspect();
-        if (Id !== before?.Id) await pulled?.add(Id, plan.login);
+        if (!before.has(Id)) await pulled?.add(Id, plan.login);
       });
       const chosen = resolveImage(setup.image, await engine.getImage(Image).inspect());
       if (pulled !== undefined && !(await pulled.admits(chosen.id, plan.login))) {
@@ -152,7 +152,7 @@ export function prefetchImage(
     const digest = image.digest ?? name.split("@")[1] ?? (await askForDigest(engine, name, login));
     const exact = `${repositoryOf(name)}@${digest}`;
     if ((await findImage(engine, exact)) !== null) return;
-    const before = new Set((await engine.listImages({ all: true })).map(({ Id }) => Id));
+    const before = await listImageIds(engine);
     let checkedBytes = 0;
     const onProgress = async (progress: PullProgress): Promise<void> => {
       hooks.onPull(progress.text().replace(/^: /, ""));
@@ -164,6 +164,11 @@ export function prefetchImage(
     const { Id } = await engine.getImage(exact).inspect();
     if (!before.has(Id)) await hooks.onPulled(Id);
   }, signal);
+}
+
+/** A pull may bring an image that the engine has under another name, such as a local build that was pushed. */
+async function listImageIds(engine: Docker): Promise<ReadonlySet<string>> {
+  return new Set((await engine.listImages({ all: true })).map(({ Id }) => Id));
 }
 
 async function askForDigest(engine: Docker, name: string, login: RegistryLogin | undefined): Promise<string> {
