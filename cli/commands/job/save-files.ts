@@ -228,7 +228,7 @@ function look(path: string): Stats | undefined {
   }
 }
 
-function stateOf({ file, path }: PlacedFile): "absent" | "same" | "different" {
+export function stateOf({ file, path }: PlacedFile): "absent" | "same" | "different" {
   const found = look(path);
   if (found === undefined) return "absent";
   const isSame =

@@ -1,4 +1,4 @@
-import { readdirSync, rmSync } from "node:fs";
+import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { status } from "@grpc/grpc-js";
 import { afterEach, beforeEach, expect, it } from "vitest";
@@ -33,7 +33,8 @@ it("a later download of a map does not leave an output twice, under both of its 
 
   expect(await get()).toMatchObject({ exitCode: 1, stderr: expect.stringContaining("scores.000000.csv") });
   expect(readdirSync(folder)).toEqual(["scores.csv"]);
-  rmSync(join(folder, "scores.csv"));
+  // The user's own file of that name and size is no download.
+  writeFileSync(join(folder, "scores.csv"), "3,4");
   expect(await get()).toMatchObject({ exitCode: 0 });
-  expect(readdirSync(folder)).toEqual(["scores.000000.csv", "scores.000500.csv"]);
+  expect(readdirSync(folder)).toEqual(["scores.000000.csv", "scores.000500.csv", "scores.csv"]);
 });

@@ -1,4 +1,4 @@
-import { createWriteStream, statSync } from "node:fs";
+import { createWriteStream } from "node:fs";
 import { rename } from "node:fs/promises";
 import { extname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
@@ -7,7 +7,7 @@ import { note, requireOwnProcess, type Cli } from "../../cli.ts";
 import type { JobFile, Mesh } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { pathBelow, type PlacedFile } from "../job/place-files.ts";
-import { describeFault, saveFiles, type Saved, type SaveOptions } from "../job/save-files.ts";
+import { describeFault, saveFiles, stateOf, type Saved, type SaveOptions } from "../job/save-files.ts";
 import { listEach } from "../job/task-files.ts";
 import { describeItems } from "./describe-items.ts";
 
@@ -115,10 +115,10 @@ function placeOutputs(files: readonly TaskFile[], folder: string): readonly Plac
 }
 
 /** A download while only one task had written the path has stored that file without a number. A reader of both would count its items twice. */
-function refuseEarlierCopy({ size }: TaskFile, folder: string, path: string, numbered: string): void {
-  if (statSync(pathBelow(folder, path), { throwIfNoEntry: false })?.size !== size) return;
+function refuseEarlierCopy(file: TaskFile, folder: string, path: string, numbered: string): void {
+  if (stateOf({ file, path: pathBelow(folder, path) }) !== "same") return;
   throw new CliError(
-    `${join(folder, path)} looks like an earlier download of the file that is now ${numbered}: delete it, or fetch into another folder`,
+    `${join(folder, path)} is an earlier download of the file that is now ${numbered}: delete it, or fetch into another folder`,
     EXIT.failed,
   );
 }
