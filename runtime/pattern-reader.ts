@@ -5,9 +5,9 @@ const LINE_LENGTH_MAX = 16 * 1024 * 1024;
 /** A search may also take too long because its process stalls. */
 const SEARCH_TRIES = 3;
 const NUMBER_LENGTH_MAX = 40;
-const NUMBER = /(?:(?<!\w)-)?(?:\d+(?:\.\d+|\.(?=e[-+]))?|(?<![\w.])\.\d+)(?:e[-+]?\d+)?/gi;
-/** A pattern with a minus sign before its group means that as text, as in `loss -(\S+)`. */
-const DASH_BEFORE_GROUP = /-\((?!\?[:=!])/;
+const NUMBER = /(?:(?<![\w-])-)?(?:\d+(?:\.\d+|\.(?=e[-+]))?|(?<![\w.])\.\d+)(?:e[-+]?\d+)?/gi;
+/** A pattern's source up to its first capturing group: escapes, classes, other groups and plain characters. */
+const BEFORE_GROUP = /^(?:\\.|\[(?:\\.|[^\\\]])*\]|\(\?(?!<[^=!])|[^\\[(])*(?=\((?!\?(?!<[^=!])))/;
 
 export class SlowPattern extends Error {}
 
@@ -74,10 +74,13 @@ export class PatternReader {
 
 /** Null if the match is no number. A part of a number would rank wrongly: `.*(\d+\.\d+)` matches 2.5 in 12.5. */
 function read({ input: line, indices }: RegExpExecArray, { source }: RegExp): Reading | null {
-  const [start, end] = indices?.[1] ?? indices?.[0] ?? [0, 0];
-  const text = line.slice(start, end).trim();
+  const matched = indices?.[1] ?? indices?.[0] ?? [0, 0];
+  const text = line.slice(...matched).trim();
+  const start = line.indexOf(text, matched[0]);
+  const end = start + text.length;
   if (/^[-+]?nan$/i.test(text)) return { line, value: NaN };
-  const from = line[start - 1] === "-" && DASH_BEFORE_GROUP.test(source) ? start : 0;
+  // A pattern with a minus right before its group means that as text, as in `loss -(\S+)`.
+  const from = line[start - 1] === "-" && BEFORE_GROUP.exec(source)?.[0].endsWith("-") ? start : 0;
   const value = Number(numberAround(line.slice(from), start - from, end - from) ?? text);
   return text === "" || !Number.isFinite(value) ? null : { line, value };
 }
