@@ -161,6 +161,30 @@ describe("a checkout", () => {
     chmodSync(join(folder, "shards/2"), 0o700);
   });
 
+  it.each([
+    ["pg/*", true],
+    ["!*.csv\npg/**\n!other/a.csv", true],
+    ["pg/*\n!pg/a.csv", false],
+    ["pg/*\n!*.csv", false],
+    ["pg/*/", false],
+  ])("with %j, goes without an unreadable folder: %s", (rules, isSkipped) => {
+    put("pg/a.csv");
+    put(".gitignore", rules);
+    chmodSync(join(folder, "pg"), 0);
+    if (isSkipped) expect(listAsUser()).toContain(".gitignore");
+    else expect(listAsUser).toThrow("pg cannot be uploaded");
+    chmodSync(join(folder, "pg"), 0o700);
+  });
+
+  it("is refused if an unreadable folder has a tracked file, whatever git ignores", () => {
+    put("pg/a.csv");
+    git("add", ".");
+    put(".gitignore", "pg/*");
+    chmodSync(join(folder, "pg"), 0);
+    expect(listAsUser).toThrow("pg cannot be uploaded");
+    chmodSync(join(folder, "pg"), 0o700);
+  });
+
   it("is taken as it is on the disk", () => {
     for (const path of ["file/x", "link/x", "folder"]) put(path);
     git("add", ".");

@@ -19,6 +19,7 @@ import type { IgnoreFile } from "./ignore-file.ts";
 import { mayHoldInputs } from "./ignored-folders.ts";
 import {
   enter,
+  excludesAllIn,
   findExclusion,
   IGNORE_FILE,
   mustSearch,
@@ -244,6 +245,7 @@ class FolderWalk {
       const entries = readdirSync(folder, { withFileTypes: true });
       return entries.toSorted((one, other) => (one.name < other.name ? -1 : 1));
     } catch (error) {
+      if (excludesAllIn(this.#rulesIn(folder), folder) && !this.#isNamed(folder)) return [];
       throw this.#refusal(folder, `cannot be read (${(error as Error).message})`);
     }
   }

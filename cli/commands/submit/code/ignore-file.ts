@@ -5,6 +5,8 @@ import { CliError, EXIT } from "../../../exit-code.ts";
 
 /** No file has this name, so only a pattern for all names matches it. */
 const UNSPELLED_NAME = "\0".repeat(256);
+/** A `!pattern` that holds at any depth. */
+const INCLUDES_ANYWHERE = /^!(?:\/?\*\*\/|[^/]+\/?\s*$)/;
 /** A matcher of the library remembers each path that it has tested. */
 const MATCHES_REMEMBERED_MAX = 10_000;
 
@@ -51,15 +53,26 @@ export class IgnoreFile {
   }
 
   /** Whether a `!pattern` spells out a path through the folder, as `!data/small.csv` does for `data/`. */
-  reachesInto(folder: string): boolean {
+  reachesInto(folder: string, lines = this.#lines): boolean {
     const below = folder.slice(this.#base.length);
     const depth = segments(below).length;
-    const prefixes = this.#lines
+    const prefixes = lines
       .filter((line) => line.startsWith("!"))
       .map((line) => segments(line.slice(1)))
       .filter((names) => names[0] !== "**" && (names.length > depth || names.includes("**")))
       .map((names) => bytewise(`/${names.slice(0, Math.min(depth, names.length - 1)).join("/")}/`));
     return ignore({ ignoreCase: false }).add(prefixes).ignores(bytewise(below));
+  }
+
+  /** True if every entry of the folder is excluded, as by `data/*`. False if a `!pattern` may include one, else undefined. */
+  excludesAllIn(folder: string): boolean | undefined {
+    const entry = this.#prefix + folder.slice(this.#base.length) + UNSPELLED_NAME;
+    const matcher = this.#matcher(segments(entry).length);
+    const marks = [entry, `${entry}/`].map((path) => Number(matcher.test(bytewise(path)).rule?.mark ?? -1));
+    const excluding = Math.min(...marks);
+    const later = this.#lines.slice(excluding + 1);
+    if (later.some((line) => INCLUDES_ANYWHERE.test(line)) || this.reachesInto(folder, later)) return false;
+    return excluding >= 0 ? true : undefined;
   }
 
   /** Git takes these characters as part of a name, which their author seldom means. */

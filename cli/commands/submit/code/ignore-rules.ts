@@ -78,6 +78,12 @@ export function mustSearch(rules: Rules, folder: string): boolean {
   );
 }
 
+/** Whether these rules of the folder exclude all its entries, whatever their names. */
+export function excludesAllIn({ checkout, ownFiles, gitFiles }: Rules, folder: string): boolean {
+  const files = checkout?.tracked.has(folder) === true ? ownFiles : [...ownFiles, ...gitFiles];
+  return files.map((file) => file.excludesAllIn(folder)).find((all) => all !== undefined) ?? false;
+}
+
 function firstMatch(files: readonly IgnoreFile[], path: string): string | null | undefined {
   return files.map((file) => file.match(path)).find((rule) => rule !== undefined);
 }
