@@ -62,7 +62,7 @@ export function requireOwnProcess({ agent }: Pick<Cli, "agent">): void {
 
 /** The path by which this process opens a file that the caller named. Unlike `resolve`, it leaves `link/..` to the kernel. */
 export function callerPath(cli: Cli, path: string): string {
-  return cli.agent === undefined || path.startsWith("/") ? path : `${cli.cwd}/${path}`;
+  return cli.agent === undefined || path === "" || path.startsWith("/") ? path : `${cli.cwd}/${path}`;
 }
 
 /** The options that every command has. */

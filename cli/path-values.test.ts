@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { TestBench } from "./cli.fixture.ts";
+import { callerPath, type Cli } from "./cli.ts";
 import { EXIT } from "./exit-code.ts";
 
 const bench = new TestBench();
@@ -17,4 +18,16 @@ it.each([
     exitCode: EXIT.usage,
     stderr: expect.stringContaining("not a URL"),
   });
+});
+
+it("an empty --to is refused", async () => {
+  expect(await bench.run(["job", "files", "get", "1", "--to", ""])).toMatchObject({
+    exitCode: EXIT.usage,
+    stderr: expect.stringContaining("--to is empty"),
+  });
+});
+
+it("an empty path is not the caller's working directory", () => {
+  const cli = { agent: {}, cwd: "/home/alice" } as Cli;
+  expect(["", "out"].map((path) => callerPath(cli, path))).toEqual(["", "/home/alice/out"]);
 });

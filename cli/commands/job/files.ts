@@ -113,13 +113,15 @@ export function addFilesCommand(group: Command, bind: Bind): void {
     .option("--to <folder>", "where they go (default: job-ID, or job-ID-checkpoint)")
     .option("--merge", "put the files of all nodes into one tree, and name conflicts")
     .option("--force", "replace files that are there in another version");
-  bind<GetFlags>(withChoice(get), async (cli, options, [word, ...paths]) =>
-    withMesh(cli, options, async (mesh) => {
-      if (options.to === "-")
-        throw new CliError(
-          `--to takes a folder; to print a file: gpumesh job files cat ${word} PATH`,
-          EXIT.usage,
-        );
+  bind<GetFlags>(withChoice(get), async (cli, options, [word, ...paths]) => {
+    if (options.to === "")
+      throw new CliError("--to is empty: give a folder, or . for the working directory", EXIT.usage);
+    if (options.to === "-")
+      throw new CliError(
+        `--to takes a folder; to print a file: gpumesh job files cat ${word} PATH`,
+        EXIT.usage,
+      );
+    return withMesh(cli, options, async (mesh) => {
       const listing = await listed(cli, mesh, word, options, paths, true);
       const saved = await getFiles(
         cli,
@@ -131,8 +133,8 @@ export function addFilesCommand(group: Command, bind: Bind): void {
       );
       await present(cli, options, saved.paths, () => "");
       return saved.isWhole ? EXIT.ok : EXIT.failed;
-    }),
-  );
+    });
+  });
 
   const cat = files
     .command("cat")
