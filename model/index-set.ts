@@ -55,6 +55,14 @@ export function* indexesOutside(set: IndexSet, others: readonly IndexSet[]): Gen
   for (const index of indexesOf(set)) if (!excluded.has(index)) yield index;
 }
 
+/** The indexes of `set` that `other` has, and the rest. It reads no single index if the sets are alike or one is empty. */
+export function partition(set: IndexSet, other: IndexSet): readonly [inside: IndexSet, outside: IndexSet] {
+  if (set.length === 0 || other.length === 0) return [[], set];
+  if (formatIndexes(set) === formatIndexes(other)) return [set, []];
+  const outside = indexSet(indexesOutside(set, [other]));
+  return [indexSet(indexesOutside(set, [outside])), outside];
+}
+
 /** As users write it, e.g. `0-9,20,30-90:10`. */
 export function formatIndexes(set: IndexSet): string {
   return set

@@ -57,6 +57,8 @@ export interface SkippedTasks {
   readonly at: number;
   readonly reason: string;
   readonly indexes: IndexSet;
+  /** It applies again after a requeue. */
+  readonly held?: JobHold;
 }
 
 /** The job number of a member. If the array leaves an index out, no job gets its number. */
@@ -80,7 +82,11 @@ export function memberOf(array: JobArray, id: JobId): JobRecord | null {
   if (contains(array.together, index)) return memberAt(array, index);
   const tasks = findSkipped(array, index);
   if (tasks === undefined) return null;
-  return memberAt({ ...array, cancelled: { at: tasks.at, reason: tasks.reason, skipped: true } }, index);
+  const { at, reason, held } = tasks;
+  return {
+    ...memberAt({ ...array, cancelled: { at, reason, skipped: true } }, index),
+    ...(held && { held }),
+  };
 }
 
 function findSkipped({ skipped }: JobArray, index: number): SkippedTasks | undefined {
@@ -155,12 +161,19 @@ function cancelledBy({ at, ...why }: NonNullable<JobArray["cancelled"]>): JobRec
   return { kind: "cancelled", endedAt: at, ...why };
 }
 
+export function followsByTask({ after = [] }: Pick<JobSpec, "after">, source: JobId): boolean {
+  return after.some(({ rule, job }) => rule === "aftercorr" && job === source);
+}
+
 /** From an array that it follows with `aftercorr`, a task takes only its counterpart's files. */
-function chooseTaskInputs({ inputsFrom, after }: JobSpec, index: number): Pick<JobSpec, "inputsFrom"> {
-  const isFollowed = (source: JobId) =>
-    after?.some(({ rule, job }) => rule === "aftercorr" && job === source);
+function chooseTaskInputs(spec: JobSpec, index: number): Pick<JobSpec, "inputsFrom"> {
+  const { inputsFrom } = spec;
   return inputsFrom
-    ? { inputsFrom: inputsFrom.map((source) => (isFollowed(source) ? memberId(source, index) : source)) }
+    ? {
+        inputsFrom: inputsFrom.map((source) =>
+          followsByTask(spec, source) ? memberId(source, index) : source,
+        ),
+      }
     : {};
 }
 
@@ -170,8 +183,7 @@ export function isForInputs(
   { rule, job }: Dependency,
 ): boolean {
   if (rule === "aftercorr") return inputsFrom.includes(member ? memberId(job, member.index) : job);
-  const isFollowed = after.some((other) => other.rule === "aftercorr" && other.job === job);
-  return rule === "afterok" && inputsFrom.includes(job) && !isFollowed;
+  return rule === "afterok" && inputsFrom.includes(job) && !followsByTask({ after }, job);
 }
 
 /** The dependencies that `inputsFrom` does not imply. */

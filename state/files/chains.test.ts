@@ -1,4 +1,4 @@
-import { beforeEach, expect, it } from "vitest";
+import { beforeEach, expect, it, vi } from "vitest";
 import { defined } from "../../model/defined.ts";
 import { nodeId, type JobId } from "../../model/ids.ts";
 import { indexSet } from "../../model/index-set.ts";
@@ -12,10 +12,9 @@ import { hasLeftFiles } from "../../model/job/last-run.ts";
 import { ofInputs } from "../artifacts/catalogue.ts";
 import { TestCluster, testComponents } from "../testing/cluster.fixture.ts";
 import { runToEnd } from "../testing/run-to-end.fixture.ts";
-import { withChain } from "./chains.ts";
+import { whyChainIsBroken, withChain } from "./chains.ts";
 import { locateInputs } from "./inputs.ts";
 import { neededInputs } from "./results.ts";
-import { sampleTasks } from "./sample-tasks.ts";
 
 let cluster: TestCluster;
 beforeEach(() => {
@@ -107,13 +106,27 @@ it("finds the one task that has run, far up a chain of arrays whose other tasks 
   const third = follow(second);
   const task = memberId(first, 6);
   run(task);
-  expect(sampleTasks(cluster.state, cluster.state.array(third)!)).toEqual(
-    [0, 6].map((nth) => memberId(third, nth)),
-  );
   expect(neededInputs(cluster.state).get(task)).toBe(second);
   cluster.cancel(second);
   expect(remove(task)).toMatchObject({ kind: "applied" });
   expect(() => follow(third)).toThrow(`job ${task}, which was removed`);
+});
+
+it.each([false, true])("reads few tasks of a chain of arrays whose first has run (inputs: %s)", (named) => {
+  const [size, stages] = [40, 20];
+  const first = cluster.submitArray(size, null, HERE);
+  let last = first;
+  for (let stage = 1; stage < stages; stage++) {
+    const inputs = named ? { inputsFrom: [last] } : {};
+    last = cluster.submitArray(size, null, { ...HERE, ...after(last, "aftercorr"), ...inputs });
+  }
+  const tasks = Array.from({ length: size }, (_, index) => memberId(first, index));
+  for (const task of tasks) run(task);
+  const reads = vi.spyOn(cluster.state, "job");
+  expect(whyChainIsBroken(cluster.state, cluster.state.array(last)!)).toBeNull();
+  const needed = neededInputs(cluster.state);
+  expect(tasks.filter((task) => !needed.has(task))).toEqual([]);
+  expect(new Set(reads.mock.calls.flat()).size).toBeLessThanOrEqual(size + 2 * stages);
 });
 
 it("an update and a rerun keep the jobs that have ended", () => {

@@ -2,8 +2,8 @@
 // is all jobs that it follows, directly or through others. Those of its own user and folder are its sources.
 import { defined, given } from "../../model/defined.ts";
 import type { JobId } from "../../model/ids.ts";
-import { contains, countIndexes, indexesOf } from "../../model/index-set.ts";
-import { isForInputs, memberId } from "../../model/job/job-array.ts";
+import { contains, countIndexes, indexesOf, partition, type IndexSet } from "../../model/index-set.ts";
+import { followsByTask, isForInputs, memberId } from "../../model/job/job-array.ts";
 import {
   isTerminal,
   type JobSpec,
@@ -16,7 +16,7 @@ import { INPUT_TASKS_MAX, OPTIONAL_SOURCES_MAX, type ChainCut } from "../../mode
 import { resultsKey } from "../../model/job/results.ts";
 import { endOf } from "../dependencies.ts";
 import { hasResults } from "../components.ts";
-import { sampleTasks } from "./sample-tasks.ts";
+import { TaskSampler, type Sample } from "./sample-tasks.ts";
 import type { StateView } from "../state-view.ts";
 
 type Link = NonNullable<JobSpec["follows"]>[number];
@@ -110,9 +110,9 @@ export function* mapSources(
     [submittedBy, spec.workspace, spec.copied?.by, spec.copiedFrom].join("\0"),
   );
   for (const group of alike.values()) {
-    const seen = new Set<string>();
+    const [seen, sampler] = [new Set<string>(), new TaskSampler()];
     for (const reader of group)
-      for (const { job, isSource } of walk(view, reader, seen, { isSample: true }))
+      for (const { job, isSource } of walk(view, reader, seen, { sampler }))
         if (isSource) yield [job.id, reader.id];
   }
 }
@@ -122,7 +122,8 @@ export function whyChainIsBroken(view: StateView, reader: Reader): string | null
   const { copiedFrom: own = "", copied, code } = reader.spec;
   const tasks = new Map<JobId, number>();
   const byTask = new Set(reader.spec.follows?.filter((link) => link.byTask).map(({ job }) => job));
-  for (const { job, isSource, isOptional, whole } of walk(view, reader, new Set(), { isSample: true })) {
+  const sampler = new TaskSampler();
+  for (const { job, isSource, isOptional, whole } of walk(view, reader, new Set(), { sampler })) {
     const { copiedFrom: other } = job.spec;
     const mayLeaveFiles = !isTerminal(job.state) || hasResults(view, job);
     if (
@@ -156,12 +157,11 @@ interface Reached extends Source {
 
 interface WalkOptions {
   readonly onCut?: (cut: ChainCut) => void;
-  /** Of an array, it visits only `sampleTasks`. */
-  readonly isSample?: true;
+  /** Of an array, the walk then visits only the samples. */
+  readonly sampler?: TaskSampler;
 }
 
-interface Route {
-  readonly id: JobId;
+interface Route extends Sample {
   readonly isOptional: boolean;
   /** It is named in `inputsFrom`, so it is a source whatever its folder. */
   readonly isInput?: boolean;
@@ -178,23 +178,44 @@ function* walk(
   view: StateView,
   reader: Reader,
   seen: Set<string>,
-  { onCut, isSample }: WalkOptions = {},
+  { onCut, sampler }: WalkOptions = {},
 ): Generator<Reached> {
   if (reader.spec.copiedFrom === undefined || reader.spec.orderOnly) return;
   const [required, optional]: [Route[], Route[]] = [[], []];
   const add = (next: Route): void => {
-    const key = [next.id, ...[next.isOptional, next.isInput, next.isLast].map(Boolean)].join();
-    if (!seen.has(key)) (next.isOptional ? optional : required).push(next);
+    const key = `${next.id} ${describeWay(next)}`;
+    // The sampler gives a group only once.
+    if (next.alike || !seen.has(key)) (next.isOptional ? optional : required).push(next);
     seen.add(key);
   };
-  const addEarlier = (spec: SpecSummary, isSource: boolean, isOptional: boolean): void => {
+  /** With `indexes`, it adds these tasks of the array. As in `resolve`, a missing one stands for the whole. */
+  const addJobs = (route: Route, indexes: IndexSet | undefined): void => {
+    const array = view.array(route.id);
+    if (!indexes || !array || !sampler) return add(route);
+    const [tasks, missing] = partition(indexes, array.indexes);
+    for (const sample of sampler.sample(array, tasks, describeWay(route))) add({ ...route, ...sample });
+    if (missing.length > 0) add(route);
+  };
+  /** @param alike the tasks that follow, if the spec is their array's */
+  const addEarlier = (
+    spec: SpecSummary & Pick<JobSpec, "after">,
+    isSource: boolean,
+    isOptional: boolean,
+    alike?: IndexSet,
+  ): void => {
     for (const link of spec.follows ?? [])
       // A repeated task replaces its counterpart, so only its whole array leads to the other tasks.
       if (!link.isContinued || (spec !== reader.spec && !view.array(link.job)))
-        add({ id: resolve(view, spec, link), isOptional: isOptional || link.isOptional === true });
+        addJobs(
+          { id: resolve(view, spec, link), isOptional: isOptional || link.isOptional === true },
+          link.byTask && alike,
+        );
     // A sweep stands there only until its best trial is known.
     for (const id of spec.inputsFrom?.filter((one) => !view.sweeps.has(one)) ?? [])
-      add({ id, isOptional, isInput: isSource, isLast: spec.orderOnly === true });
+      addJobs(
+        { id, isOptional, isInput: isSource, isLast: spec.orderOnly === true },
+        followsByTask(spec, id) ? alike : undefined,
+      );
   };
   const isWanted = (one: Reader | undefined, { isInput }: Pick<Route, "isInput">): boolean =>
     one !== undefined && (isSourceOf(reader, one) || (isInput === true && mayRead(reader, one)));
@@ -202,7 +223,7 @@ function* walk(
   let optionalSources = 0;
   addEarlier(reader.spec, true, false);
   for (const queue of [required, optional])
-    for (const { id, whole, ...how } of queue) {
+    for (const { id, whole, alike, ...how } of queue) {
       const [job, array, { isOptional }] = [view.job(id), view.array(id), how];
       const isFull = whole === undefined && optionalSources >= OPTIONAL_SOURCES_MAX;
       const why = isOptional && isWanted(job ?? array, how) ? whyCut(view, id, isFull) : null;
@@ -212,19 +233,23 @@ function* walk(
       }
       if (array !== undefined && !how.isInput && !isSourceOf(reader, array))
         addEarlier(array.spec, false, isOptional);
-      else if (job === undefined)
-        for (const task of array && isSample ? sampleTasks(view, array) : listJobs(view, id))
-          add({ id: task, ...how, whole: id });
+      else if (array !== undefined && sampler) addJobs({ id, ...how, whole: id }, array.indexes);
+      else if (job === undefined) for (const task of listJobs(view, id)) add({ id: task, ...how, whole: id });
       for (const repeated of array ? listRepeated(view, array.spec) : []) add({ id: repeated, ...how });
       if (job === undefined) continue;
       const isSource = isWanted(job, how);
-      if (!yielded.has(id)) {
+      if (alike || !yielded.has(id)) {
         yield { job, isSource, isOptional, whole };
         if (isSource && isOptional && hasResults(view, job)) optionalSources += 1;
       }
       if (isSource) yielded.add(id);
-      if (!how.isLast) addEarlier(job.spec, isSource, isOptional);
+      const { spec } = (alike && job.spec.member && view.array(job.spec.member.array)) ?? job;
+      if (!how.isLast) addEarlier(spec, isSource, isOptional, alike);
     }
+}
+
+function describeWay({ isOptional, isInput, isLast }: Route): string {
+  return [isOptional, isInput, isLast].map(Boolean).join();
 }
 
 /** Null if the optional sources go on through this job or array. One that has left no files never ends them. */
