@@ -1,4 +1,4 @@
-import { indexesOutside, indexSet, type IndexSet } from "../model/index-set.ts";
+import { indexesOutside, indexSet, partition, type IndexSet } from "../model/index-set.ts";
 import { memberId, memberOf, withHolds, type JobArray } from "../model/job/job-array.ts";
 import type { State } from "./state.ts";
 
@@ -31,13 +31,21 @@ export function skipTasks(state: State, array: JobArray, { at, indexes, explain 
   }
   const { together, holds = [], skipped = [] } = array;
   const tasks = indexSet(indexes);
-  const others = (set: IndexSet): IndexSet => indexSet(indexesOutside(set, [tasks]));
+  const others = (set: IndexSet): IndexSet => partition(set, tasks)[1];
+  const held = holds.map((hold) => ({ ...hold, indexes: partition(hold.indexes, tasks)[0] }));
+  const unheld = indexSet(
+    indexesOutside(
+      tasks,
+      held.map((hold) => hold.indexes),
+    ),
+  );
+  const added = [{ indexes: unheld }, ...held].filter((some) => some.indexes.length > 0);
   state.putArray({
     ...withHolds(
       array,
       holds.map((hold) => ({ ...hold, indexes: others(hold.indexes) })),
     ),
     together: others(together),
-    skipped: [...skipped, { at, reason: explain(), indexes: tasks }],
+    skipped: [...skipped, ...added.map((some) => ({ at, reason: explain(), ...some }))],
   });
 }

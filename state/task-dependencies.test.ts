@@ -206,9 +206,24 @@ it("keeps many skipped tasks in their array's record, where they act as any othe
   for (const array of [first, second])
     change(memberId(array, 3), requeueOf(on.job(memberId(array, 3)), false));
   expect(tasks(on, second, 5)).toBe("cqcwc");
+  for (const array of [first, second])
+    change(memberId(array, 2), requeueOf(on.job(memberId(array, 2)), false));
+  expect([2, 3].map((index) => on.job(memberId(second, index)).held?.by)).toEqual(["alice", undefined]);
 
   run(on, memberId(second, 1), 0);
   expect(waits(on, cleanUp)).toEqual([true]);
   run(on, memberId(third, 1), 0);
   expect(waits(on, cleanUp)).toEqual([false]);
+});
+
+it("has an event for many tasks that are skipped at their submit", () => {
+  const on = cluster();
+  const count = NEW_TASK_RECORDS_MAX + 1;
+  const first = on.submitArray(count);
+  on.cancel(first);
+  const second = follow(on, count, first);
+  expect(eventsOf(on.log).filter(({ job }) => job === second)).toMatchObject([
+    { kind: "job.submitted" },
+    { kind: "job.cancelled", text: expect.stringContaining(`${count} tasks of array ${second}`) },
+  ]);
 });

@@ -15,10 +15,10 @@ import type { NodeRecord } from "../../model/node/node.ts";
 import { recordAt, type StateRecord } from "../records.ts";
 import type { RecordKey, StateView } from "../state-view.ts";
 import {
-  eventOfArray,
   eventOfFailedExport,
   eventOfJob,
   eventOfSave,
+  eventsOfArray,
   eventsOfWarnings,
   type Happening,
 } from "./job-events.ts";
@@ -63,14 +63,14 @@ export class EventWatch {
     for (const key of keys) {
       warnings.push(...this.#warningsAt(view, key));
       saves.push(this.#saveAt(view, key));
-      const happening = this.#happeningAt(view, key, command.at);
-      if (happening === null) continue;
-      const owner =
-        happening.kind.startsWith("pool.") && happening.pool !== undefined
-          ? view.cloud.plans.get(happening.pool)?.workspace
-          : undefined;
-      const whose = owner === undefined ? {} : { workspace: owner };
-      events.push({ id: `${command.index}.${events.length}`, at: command.at, ...happening, ...whose });
+      for (const happening of [this.#happeningAt(view, key, command.at) ?? []].flat()) {
+        const owner =
+          happening.kind.startsWith("pool.") && happening.pool !== undefined
+            ? view.cloud.plans.get(happening.pool)?.workspace
+            : undefined;
+        const whose = owner === undefined ? {} : { workspace: owner };
+        events.push({ id: `${command.index}.${events.length}`, at: command.at, ...happening, ...whose });
+      }
     }
     // Warnings and saves come last, and a repeat keeps its place, so that ids are alike on older and on restarted voters.
     const firstPlace = events.length;
@@ -113,7 +113,7 @@ export class EventWatch {
       });
   }
 
-  #happeningAt(view: StateView, key: RecordKey, at: number): Happening | null {
+  #happeningAt(view: StateView, key: RecordKey, at: number): Happening | readonly Happening[] | null {
     if (!/^(?:job|array|export|node|machine|plan)\//.test(key)) return null;
     const record = recordAt(view, key);
     const before = this.#known.get(key);
@@ -133,7 +133,7 @@ export class EventWatch {
         );
       case "array":
         this.#known.set(key, record.array);
-        return eventOfArray(before as JobArray | undefined, record.array);
+        return eventsOfArray(before as JobArray | undefined, record.array);
       case "export":
         if (record.done.failures) this.#known.set(key, record.done);
         else this.#known.delete(key);

@@ -121,19 +121,20 @@ function releasedBy(
   return { released: { placedAt, gpus, ...(outcome && { outcome }) } };
 }
 
-export function eventOfArray(before: JobArray | undefined, array: JobArray): Happening | null {
+export function eventsOfArray(before: JobArray | undefined, array: JobArray): readonly Happening[] {
   const { id, spec, submittedBy, indexes, skipped = [] } = array;
   const about = { job: id, pool: spec.pool, workspace: spec.workspace, user: submittedBy };
   const subject = `array ${id} (${spec.name})`;
+  const events: Happening[] = [];
   if (before === undefined) {
     const text = `${subject} was submitted by ${submittedBy}, with members ${formatIndexes(indexes)}`;
-    return { kind: "job.submitted", ...about, text };
+    events.push({ kind: "job.submitted", ...about, text });
   }
-  const added = skipped.slice(before.skipped?.length ?? 0);
+  const added = skipped.slice(before?.skipped?.length ?? 0);
   const count = added.reduce((sum, tasks) => sum + countIndexes(tasks.indexes), 0);
-  if (count === 0) return null;
+  if (count === 0) return events;
   const tasks = count === 1 ? `1 task of ${subject} was` : `${count} tasks of ${subject} were`;
-  return { kind: "job.cancelled", ...about, text: `${tasks} cancelled: ${added[0]?.reason}` };
+  return [...events, { kind: "job.cancelled", ...about, text: `${tasks} cancelled: ${added[0]?.reason}` }];
 }
 
 /** Null unless the job was paused or has resumed. A leader learns of a pause without a quorum only when that is over. */
