@@ -70,7 +70,6 @@ export class MountedVolume {
   /** How many helpers were started. The newest one may run. */
   #starts: number;
   #trouble: string | null = null;
-  #whyNotShared: string | null = null;
   /** It had no files when rclone mounted it. Other tools refuse a folder that does not exist. */
   #wasEmpty = false;
   #saving: SaveProgress | null = null;
@@ -86,19 +85,13 @@ export class MountedVolume {
     return this.#saving?.text ?? this.#trouble;
   }
 
-  get whyNotShared(): string | null {
-    return this.#whyNotShared;
-  }
-
   /** Mounts the volume, unless an earlier daemon has. Returns why that fails, or null. */
   async mount(password: string): Promise<string | null> {
     this.#password = password;
     const { target } = this.#options.place;
     const tool = toolFor(this.volume);
-    if (this.volume.path === GANG_FOLDER && this.volume.kind === "node" && "missing" in tool) {
-      this.#whyNotShared = `has an AZ_BATCHAI_SHARED_JOB_TEMP that is not shared with the other nodes: ${tool.missing}`;
-      return null;
-    }
+    if (this.volume.path === GANG_FOLDER && this.volume.kind === "node" && "missing" in tool)
+      return `this node cannot share $GPUMESH_SHARED_JOB_TEMP: ${tool.missing}. For a folder on each node, use $GPUMESH_JOB_TEMP`;
     const helper = this.#helper;
     if (isMounted(target) && (helper === null || (await this.#isHelperAlive()))) {
       if (helper !== null && !this.#isWatched) void this.#watch(helper);

@@ -87,12 +87,6 @@ export class Volumes implements VolumeMounts {
     return this.#mounted.get(part)?.find(({ activity }) => activity !== null)?.activity ?? null;
   }
 
-  whyNotShared({ part }: PartVolumes): string | null {
-    return (
-      this.#mounted.get(part)?.findLast(({ whyNotShared }) => whyNotShared !== null)?.whyNotShared ?? null
-    );
-  }
-
   async listEmpty({ part }: PartVolumes): Promise<readonly Volume[]> {
     const empty: Volume[] = [];
     for (const mounted of this.#mounted.get(part) ?? [])

@@ -4,6 +4,7 @@ import { resolve } from "../../jobfile/resolve.ts";
 import type { JobSpec } from "../../model/job/job.ts";
 import type { StateView } from "../../state/state-view.ts";
 import { TestCluster } from "../../state/testing/cluster.fixture.ts";
+import { feasibility } from "../explain/feasibility.ts";
 import { warnOfSeparateFolders, withSharing } from "./sharing.ts";
 
 const ON_COPY = { code: { id: "a".repeat(64), bytes: 1, nodes: ["a"] } };
@@ -49,7 +50,7 @@ it.each([
   expect(admit(properties)).not.toHaveProperty("sharedWorkingDirectory");
 });
 
-it("a gang that starts empty shares its folder where its nodes can, and is told otherwise", () => {
+it("a gang that starts empty shares its folder, or is told why not", () => {
   const cluster = new TestCluster();
   const decide = (properties: string) => {
     const spec = admit(properties, {}, cluster);
@@ -64,22 +65,28 @@ it("a gang that starts empty shares its folder where its nodes can, and is told 
   registerWithoutSshfs(cluster, "a", "one");
   expect(decide("nodes: 2")).toEqual([true, undefined]);
   registerWithoutSshfs(cluster, "b", "other");
-  expect(decide("nodes: 2")).toEqual([
-    undefined,
-    expect.stringContaining("node a cannot share a folder: install"),
+  expect(decide("nodes: 2")).toEqual([true, undefined]);
+  expect(feasibility(cluster.state, admit("nodes: 2", {}, cluster))).toMatchObject([
+    { found: expect.stringContaining("install sshfs"), allowed: expect.stringContaining("--no-shared") },
   ]);
+  expect(feasibility(cluster.state, admit("nodes: 2, shared: false", {}, cluster))).toEqual([]);
   expect(decide("nodes: 2, shared: false")).toEqual([false, undefined]);
   expect(decide("nodes: 2, checkpoint: out")).toEqual([true, undefined]);
 });
 
-it("a gang that starts empty does not count on sshfs in a pool that has no machine yet", () => {
-  const { mesh, nodes } = new TestCluster().state;
-  const view = { mesh, nodes, cloud: { plans: new Map([["rent", {}]]) } } as unknown as StateView;
-  const spec = withSharing(view, { ...admit("pool: rent", {}), nodeCount: 2 });
-  expect(spec).not.toHaveProperty("sharedWorkingDirectory");
-  expect(warnOfSeparateFolders(view, spec)).toMatch(/pool rent .* sshfs.*--shared .*--no-shared/);
-  expect(withSharing(view, { ...spec, ...ON_COPY }).shared).toBe(true);
-});
+it.each([
+  ["aws", undefined],
+  ["local", true],
+])(
+  "a gang that starts empty shares its folder in a pool of %s without machines",
+  (provider, onOneMachine) => {
+    const { mesh, nodes } = new TestCluster().state;
+    const view = { mesh, nodes, cloud: { plans: new Map([["rent", { provider }]]) } } as unknown as StateView;
+    const spec = withSharing(view, { ...admit("pool: rent", {}), nodeCount: 2 });
+    expect([spec.shared, spec.onOneMachine]).toEqual([true, onOneMachine]);
+    expect(warnOfSeparateFolders(view, spec)).toBeUndefined();
+  },
+);
 
 it("a gang that enters a folder of its nodes shares no other", () => {
   const toolkit = { kind: "customToolkit", commandLine: "cd '/nfs' 2>/dev/null; ls" } as const;

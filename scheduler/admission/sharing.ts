@@ -8,6 +8,7 @@ import type { JobSpec } from "../../model/job/job.ts";
 import { locatePath } from "../../model/job/locate-path.ts";
 import { findSharedDirectory } from "../../model/job/shared-directory.ts";
 import { whyNotSharing } from "../../model/job/volume.ts";
+import { LOCAL_PROVIDER } from "../../model/pool/provider.ts";
 import type { StateView } from "../../state/state-view.ts";
 
 /**
@@ -18,15 +19,13 @@ export function withSharing(view: StateView, asked: JobSpec, resumed?: JobSpec):
   const follows = resumed !== undefined && takesFoldersOf(asked, resumed);
   const { onOneMachine: _, ...spec } = follows ? withFoldersOf(asked, resumed) : asked;
   if (!isGang(spec) || isUpgrading(view)) return spec;
-  const isShared =
-    spec.shared ?? (follows ? spec.sharedWorkingDirectory === true : sharesByDefault(view, spec));
+  const isShared = spec.shared ?? (follows ? spec.sharedWorkingDirectory === true : sharesByDefault(spec));
   if (!isShared && spec.sharedWorkingDirectory !== true) return spec;
-  const { lack, isOneMachine } = surveyNodes(view, spec);
   return {
     ...spec,
     sharedWorkingDirectory: true,
     ...(isShared && { shared: true, ...defined({ export: spec.export && { ...spec.export, merge: true } }) }),
-    ...(lack !== null && isOneMachine && { onOneMachine: true }),
+    ...(sharesWithoutSshfs(view, spec) && { onOneMachine: true }),
   };
 }
 
@@ -34,13 +33,8 @@ export function withSharing(view: StateView, asked: JobSpec, resumed?: JobSpec):
 export function warnOfSeparateFolders(view: StateView, spec: JobSpec): string | undefined {
   const isDecided = (spec.shared ?? spec.sharedWorkingDirectory ?? spec.resumes) !== undefined;
   if (isDecided || !isGang(spec) || !mayShare(spec)) return undefined;
-  const { lack, isOneMachine, emptyPool } = surveyNodes(view, spec);
-  const separate = "each node has its own working directory, and sees no other node's files";
-  if (lack !== null && !isOneMachine)
-    return `${separate}, because ${lack}; to keep them apart, add --no-shared`;
-  const doubt = emptyPool && `, because pool ${emptyPool} has no machine yet, and new ones may lack sshfs`;
-  const cause = isUpgrading(view) ? ", because the mesh's upgrade is not finished" : (doubt ?? "");
-  return `${separate}${cause}: add --shared for one folder, or --no-shared to keep them apart`;
+  const cause = isUpgrading(view) ? ", because the mesh's upgrade is not finished" : "";
+  return `each node has its own working directory, and sees no other node's files${cause}: add --shared for one folder, or --no-shared to keep them apart`;
 }
 
 /** Only the main component's folder is saved, so a second program in a folder of its own would restart without its saves. */
@@ -79,15 +73,12 @@ function mayShare(spec: JobSpec): boolean {
 }
 
 /**
- * A job that starts empty may need no folder at all, so it must neither be refused nor wait for lack of sshfs. Its `./work` cannot
- * be both shared and each node's `$GPUMESH_JOB_TEMP`. In Batch AI, each node had a working directory of its own.
+ * The `./work` of a job that starts empty cannot be both shared and each node's `$GPUMESH_JOB_TEMP`. In Batch AI, each node had
+ * a working directory of its own.
  */
-function sharesByDefault(view: StateView, spec: JobSpec): boolean {
+function sharesByDefault(spec: JobSpec): boolean {
   if (!mayShare(spec)) return false;
-  if (hasCodeFolder(spec)) return true;
-  const { lack, isOneMachine, emptyPool } = surveyNodes(view, spec);
-  const expectsOwnFolder = namesJobTemp(spec) || JSON.stringify(spec).includes("AZ_BATCH");
-  return (lack === null || isOneMachine) && emptyPool === undefined && !expectsOwnFolder;
+  return hasCodeFolder(spec) || !(namesJobTemp(spec) || JSON.stringify(spec).includes("AZ_BATCH"));
 }
 
 /** The nodes of a gang may each have saved a file of the same name, of which one folder would get only the first. */
@@ -109,28 +100,19 @@ function withFoldersOf(spec: JobSpec, { shared, sharedWorkingDirectory }: JobSpe
   });
 }
 
-interface Survey {
-  /** Why one of the nodes cannot use sshfs; null if all can. */
-  readonly lack: string | null;
-  readonly isOneMachine: boolean;
-  /** A pool that rents machines, of which no node shows what they have. */
-  readonly emptyPool: string | undefined;
-}
-
-/** Looks at the nodes of the job's pools. */
-function surveyNodes({ nodes, cloud }: StateView, spec: JobSpec): Survey {
+/** Whether the job's pools are one machine for good, which may lack sshfs. */
+function sharesWithoutSshfs({ nodes, cloud }: StateView, spec: JobSpec): boolean {
   const pools = new Set((spec.alternatives ?? listComponents(spec)).map(({ pool }) => pool));
   const machines = new Set<string | undefined>();
-  const withoutNodes = new Set(pools);
-  let lack: string | null = null;
-  for (const [name, { facts }] of nodes) {
+  let lacksSshfs = false;
+  for (const [, { facts }] of nodes) {
     if (facts === null || !pools.has(facts.pool)) continue;
-    withoutNodes.delete(facts.pool);
     machines.add(facts.machine?.id);
-    const missing = whyNotSharing(facts.volumes);
-    if (missing !== "") lack ??= `node ${name} cannot share a folder: ${missing}`;
+    lacksSshfs ||= whyNotSharing(facts.volumes) !== "";
   }
-  const mayGrow = pools.values().some((pool) => cloud.plans.has(pool));
-  const emptyPool = withoutNodes.values().find((pool) => cloud.plans.has(pool));
-  return { lack, emptyPool, isOneMachine: !mayGrow && machines.size === 1 && !machines.has(undefined) };
+  const providers = [...pools].flatMap((pool) => cloud.plans.get(pool)?.provider ?? []);
+  if (providers.some((provider) => provider !== LOCAL_PROVIDER)) return false;
+  // The local provider starts daemons on one machine, and none shows yet what that has.
+  if (machines.size === 0) return providers.length === pools.size;
+  return lacksSshfs && machines.size === 1 && !machines.has(undefined);
 }

@@ -43,7 +43,7 @@ describe("on three new machines", () => {
     const line = joinLineIn(await first.does(`cd /srv/gpumesh && ${makeMesh}`));
     expect(line).toMatch(asPattern(joinIt));
     await Promise.all(others.map((machine) => machine.does(line)));
-    const output = await first.does("gpumesh run --nodes 3 --every-node -- hostname");
+    const output = await first.does("gpumesh run --nodes 3 --no-shared --every-node -- hostname");
     const seconds = Math.round((performance.now() - begun) / 1_000);
     process.stdout.write(`From the first command to the end of a job on three machines: ${seconds} s\n`);
     for (const name of ["host-1", "host-2", "host-3"]) expect(output).toContain(name);

@@ -44,7 +44,12 @@ it("puts what one machine runs in on all others, under a running job", async () 
 
   laterBuild("newer", "9.0.0");
   const commandLine = "until [ -e /tmp/enough ]; do sleep 0.2; done; echo survived";
-  const job = JSON.stringify({ nodeCount: 3, onNodeLost: "wait", customToolkitSettings: { commandLine } });
+  const job = JSON.stringify({
+    nodeCount: 3,
+    shared: false,
+    onNodeLost: "wait",
+    customToolkitSettings: { commandLine },
+  });
   await first.does(`echo '${job}' | gpumesh job submit -f -`);
   await first.does("until gpumesh job list | grep -q running; do sleep 0.2; done");
   await first.does("sudo sh /srv/newer/install.sh upgrade");

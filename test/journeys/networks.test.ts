@@ -16,7 +16,7 @@ const PACKAGES = [
   "wireguard-go",
   "wireguard-tools",
 ];
-const ALL_REDUCE = `gpumesh run --nodes 2 --mpi -- python3 -c 'from mpi4py import MPI; print("sum", MPI.COMM_WORLD.allreduce(1))'`;
+const ALL_REDUCE = `gpumesh run --nodes 2 --no-shared --mpi -- python3 -c 'from mpi4py import MPI; print("sum", MPI.COMM_WORLD.allreduce(1))'`;
 const archive = makeArchive();
 let all: CleanMachines;
 let head: CleanMachine, worker: CleanMachine, third: CleanMachine;
@@ -105,7 +105,7 @@ it("nodes behind mapped ports run MPI over routed subnets, for a user with one f
 it("a gang restarts when all its machines get new addresses that their host names lead to", async () => {
   await worker.does(await init());
   await head.does(
-    "gpumesh run -d --name gang --nodes 2 --every-node -- 'echo on $GPUMESH_HOST_LIST; sleep 600'",
+    "gpumesh run -d --name gang --nodes 2 --no-shared --every-node -- 'echo on $GPUMESH_HOST_LIST; sleep 600'",
   );
   const log = async () => (await head.type("gpumesh logs gang")).output;
   await eventually(log).toContain("on 10.77.0.1,10.77.0.2");

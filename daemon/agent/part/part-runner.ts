@@ -186,10 +186,7 @@ export class PartRunner implements GpuHolder {
 
   /** What takes long before the start, or has done nothing for long after it; null if nothing does. */
   get activity(): PartActivity | null {
-    const warning =
-      this.isEnding || this.#hangs.activity !== null
-        ? null
-        : (this.#preparation.warning ?? this.#tcp.warning);
+    const warning = this.isEnding || this.#hangs.activity !== null ? null : this.#tcp.warning;
     const text = this.#preparation.activity ?? warning;
     const preparationIdleMs = this.#preparation.idleMs;
     if (preparationIdleMs > 0)

@@ -162,11 +162,6 @@ export class Preparation {
     return Math.floor(Math.min(this.#commands?.idleMs ?? 0, this.#context.runningMs()));
   }
 
-  /** Says that the part runs without something that the job has asked for; null if it has all. */
-  get warning(): string | null {
-    return this.#volumes.whyNotShared;
-  }
-
   /** True if the command of this name, which an earlier daemon has begun, belongs to the preparation. */
   adopt(command: string): boolean {
     return this.#commands?.adopt(command) === true;

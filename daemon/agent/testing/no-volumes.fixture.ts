@@ -8,7 +8,6 @@ export const noVolumes: VolumeMounts = {
   kill: async () => undefined,
   activity: () => null,
   listEmpty: async () => [],
-  whyNotShared: () => null,
   save: async () => null,
   free: async () => undefined,
   leaveSharedFolder: async () => undefined,

@@ -30,7 +30,7 @@ export function offerFolder(
   };
 }
 
-/** Puts that folder, which is mounted now, where each node of the job has it. A node that could not mount it gets one of its own. */
+/** Puts that folder, which is mounted now, where each node of the job has it. */
 export function linkFolder(
   { executor }: Pick<PartContext, "executor">,
   { handle, setup, mountRoot }: PartPlan,

@@ -45,8 +45,6 @@ export interface VolumeMounts {
   /** Kills what serves the volumes, so that it writes nothing more. Files that are not saved stay on this node. */
   kill(wanted: PartVolumes): Promise<void>;
   activity(wanted: PartVolumes): string | null;
-  /** After `mount`: why this node does without the folders of the first node; null if it has them, or needs none. */
-  whyNotShared(wanted: PartVolumes): string | null;
   /** The volumes that have no files and had none at `mount`, of the kinds that show a missing folder in this way. */
   listEmpty(wanted: PartVolumes): Promise<readonly Volume[]>;
   /** Waits until all that was written is where it belongs. Returns why that fails, or null. */
@@ -76,10 +74,6 @@ export class VolumesHook implements PreparationHook {
     const { handle, mountRoot, volumes, setup } = plan;
     this.#wanted = { part: handle.id, root: mountRoot, volumes, user: setup.user, kept: keptFolders(plan) };
     this.#secrets = secrets;
-  }
-
-  get whyNotShared(): string | null {
-    return this.#isNone ? null : this.#context.storage.volumes.whyNotShared(this.#wanted);
   }
 
   readonly begin = async (entry: AssignedEntry, signal: AbortSignal): Promise<Readiness> => {
