@@ -28,6 +28,6 @@ it("an empty --to is refused", async () => {
 });
 
 it("an empty path is not the caller's working directory", () => {
-  const cli = { agent: {}, cwd: "/home/alice" } as Cli;
-  expect(["", "out"].map((path) => callerPath(cli, path))).toEqual(["", "/home/alice/out"]);
+  const cli = { agent: {}, cwd: "/data/project" } as Cli;
+  expect(["", "out"].map((path) => callerPath(cli, path))).toEqual(["", "/data/project/out"]);
 });
