@@ -83,10 +83,12 @@ it("other requests go to the job's own HF_ENDPOINT, or else to the hub of its mo
   });
 });
 
+const HOSTS = "127.1.2.3,datasets-server.127.1.2.3";
+
 it.each([
-  [{}, "127.1.2.3", undefined],
-  [{ NO_PROXY: "a", no_proxy: "b" }, "a,127.1.2.3", "b,127.1.2.3"],
-  [{ NO_PROXY: "*", no_proxy: "127.1.2.3" }, "*", "127.1.2.3"],
+  [{}, HOSTS, undefined],
+  [{ NO_PROXY: "a", no_proxy: "b" }, `a,${HOSTS}`, `b,${HOSTS}`],
+  [{ NO_PROXY: "*", no_proxy: HOSTS }, "*", HOSTS],
 ])("with %j, no proxy gets the requests to the node", (variables, upper, lower) => {
   const found = start(makeFolders(), variables);
 

@@ -68,8 +68,11 @@ const LINK_OWN_CACHE = `(
 ) 2>/dev/null
 `;
 
-/** Python prefers the name in lower case, so a new one would hide a later `export NO_PROXY`. */
-const AVOID_PROXY = `gm_host=\${HF_ENDPOINT#*//} && gm_host=\${gm_host%%:*}
+/**
+ * Python prefers the name in lower case, so a new one would hide a later `export NO_PROXY`. `load_dataset` also sends the job's token to a
+ * subdomain of the endpoint, in plain HTTP, and goes on if that name does not resolve (datasets/utils/_dataset_viewer.py).
+ */
+const AVOID_PROXY = `gm_host=\${HF_ENDPOINT#*//} && gm_host=\${gm_host%%:*} && gm_host=$gm_host,datasets-server.$gm_host
 case ,$NO_PROXY, in ',*,' | *",$gm_host,"*) ;; *) export NO_PROXY="\${NO_PROXY:+$NO_PROXY,}$gm_host" ;; esac
 case ,$no_proxy, in ,, | ',*,' | *",$gm_host,"*) ;; *) export no_proxy="$no_proxy,$gm_host" ;; esac
 exec "$@"`;
