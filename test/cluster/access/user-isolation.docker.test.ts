@@ -52,7 +52,7 @@ beforeAll(async () => {
   const files = join(engine.root, "small");
   writeFileSync(join(files, "bin/flock"), "#!/bin/sh\n", { mode: 0o755 });
   await engine.makeImage("with-flock", spawn("tar", ["-C", files, "-c", "."]).stdout);
-  mesh = await TestMesh.start({ daemons: 2, slots: 2 });
+  mesh = await TestMesh.start({ daemons: 2, slots: 2, spot: (number) => number === 2 });
   chmodSync(mesh.dir, 0o755);
   mkdirSync(join(mesh.dir, "laptop/project"), { recursive: true, mode: 0o700 });
   writeFileSync(join(mesh.dir, "laptop/project/file"), `${CANARY}\n`);
@@ -120,6 +120,29 @@ describe.each([
     expect(await bob.run(curious)).toBe("refused\nbob\n");
     await mesh.client.cancel(id, { now: true });
   });
+});
+
+it("a container's home joins the results on a rented machine, without the files of the mesh", async () => {
+  const command =
+    "mkdir ~/runs ~/.cache; touch ~/runs/model.pt ~/.cache/token ~/.netrc out $TMPDIR/scratch; echo";
+  const id = Number(
+    await ann.type(
+      "run",
+      "-d",
+      "--upload",
+      "--slots=1",
+      "--set=spot=only",
+      "--image=with-flock",
+      "--",
+      command,
+    ),
+  );
+  await mesh.succeeded(id);
+  const paths = (await ann.client.jobFiles(id)).files.map(({ path }) => path);
+  expect(paths.filter((path) => /^(?:code|home)\//.test(path)).toSorted()).toEqual([
+    "code/out",
+    "home/runs/model.pt",
+  ]);
 });
 
 it("ranks under mpirun have the same account on every node", async () => {

@@ -31,6 +31,7 @@ async function begin(root: string, name: string, options: Options = {}) {
     dataDir: join(home, "mesh"),
     jobsDir: join(home, "scratch/jobs"),
     paths: { home, path: "", rshProgram: "" },
+    runAs: undefined,
     storage: { ...fullStorage, withSpace },
   };
   const plan = { handle: { dir }, setup, owner: null } as PartPlan;

@@ -1,30 +1,35 @@
 // A rented machine takes its home folders with it. So the files that a job writes there join its results.
-import { dirname, join } from "node:path";
+import { dirname, join, relative } from "node:path";
+import { CODE_FOLDER_NAME, hasEmptyFolder } from "../../../../launch/layout.ts";
+import { SHARED_FOLDER_NAME } from "../../../../launch/shared-folder.ts";
 import { errorMessage } from "../../../../runtime/errors.ts";
 import type { AssignedEntry } from "../../ledger.ts";
-import { HOME_FILES_NAME, HOME_MARK } from "../../output/job-files.ts";
+import { HOME_FILES_NAME, HOME_MARK, writtenFolders } from "../../output/job-files.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { READY, readyUnless, type PreparationHook } from "./hook.ts";
 import { readScript, runScript } from "./run-script.ts";
 
-type Context = Pick<PartContext, "dataDir" | "jobsDir" | "paths" | "storage">;
+type Context = Pick<PartContext, "dataDir" | "jobsDir" | "paths" | "runAs" | "storage">;
 type Plan = Pick<PartPlan, "handle" | "setup" | "owner">;
 
 /** Long enough to evict caches. The next attempt waits meanwhile. */
 const SPACE_WAIT_MS_MAX = 90_000;
 
 /**
- * $1 is the home and $2 the mark. $3 gets the files, and the folders $4 and $5 are left out. A file that was moved or unpacked has
- * only a new ctime, but so has one that another job has linked for lack of space. Hidden files below the top stay, because
- * torch.distributed.checkpoint writes `.metadata`. find fails in a folder that was locked after the mark.
+ * $1 is the home and $2 the mark. $3 gets the files, and the folders $4 and $5 are left out, as is each relative path on a line of $6.
+ * A file that was moved or unpacked has only a new ctime, but so has one that another job has linked for lack of space. Hidden files
+ * below the top stay, because torch.distributed.checkpoint writes `.metadata`. find fails in a folder that was locked after the mark.
  */
 const FIND_NEW = String.raw`[ -d "$1" ] && [ -e "$2" ] || exit 0
 cd "$1" || exit
-mark=$2 to=$3 data=$4 scratch=$5
+mark=$2 to=$3 data=$4 scratch=$5 paths=$6 IFS='
+'
+set -f
 find_new() {
   set -- -o \( -type f -o -type l \) \( -newer "$mark" -o -cnewer "$mark" -links 1 \) "$@"
   for own in "$data" "$scratch"; do [ -z "$own" ] || set -- -o -samefile "$own/." -prune "$@"; done
+  for own in $paths; do set -- -o -path "./$own" -prune "$@"; done
   find . -xdev -ignore_readdir_race \
     \( -path './.*' -o -type d \( -name '.?*' -o \( ! -readable -o ! -executable \) ! -cnewer "$mark" \) \) -prune "$@"
 }`;
@@ -32,7 +37,7 @@ find_new() {
 const MEASURE = `${FIND_NEW}
 rm -rf "$to"
 find_new -print0 | du -lck --files0-from=- | tail -n 1`;
-/** $6 is an option of cp. mkdir makes the folders, because cp would give them modes such as 555 before it fills them. */
+/** $7 is an option of cp. mkdir makes the folders, because cp would give them modes such as 555 before it fills them. */
 const KEEP = String.raw`${FIND_NEW}
 find_new -exec sh -c 'how=$1 && shift
   keep() { cp -P --parents --preserve=timestamps --remove-destination "$how" -t "$0" -- "$@"; }
@@ -41,19 +46,35 @@ find_new -exec sh -c 'how=$1 && shift
   keep "$@" 2>/dev/null || for file; do
     keep "$file" || { rm -f "$0/$file"; [ ! -e "$file" ] || code=1; }
   done
-  exit $code' "$to" "$6" {} +`;
+  exit $code' "$to" "$7" {} +`;
 
-/** The job's home if it goes with this machine, and the daemon's folders that may lie in it. */
-function findRentedHome(
-  { dataDir, jobsDir, paths }: Context,
-  { setup, owner }: Plan,
-  { attempt, partIndex }: AssignedEntry,
-): { readonly path: string; readonly except: readonly [string, string] } | null {
-  if (setup.home !== undefined) return attempt.keepsHomeFiles ? { path: setup.home, except: ["", ""] } : null;
+interface RentedHome {
+  readonly path: string;
+  /** The daemon's own files that may lie in it, as $4 to $6 of `FIND_NEW`. */
+  readonly except: readonly [string, string, string];
+}
+
+/** The job's home if it goes with this machine. */
+function findRentedHome(context: Context, { setup, owner }: Plan, entry: AssignedEntry): RentedHome | null {
+  const { dataDir, jobsDir, paths } = context;
+  const { attempt, partIndex } = entry;
+  if (setup.container !== undefined)
+    return attempt.keepsHomeFiles && owner !== null ? findContainerHome(context, entry) : null;
+  if (setup.home !== undefined)
+    return attempt.keepsHomeFiles ? { path: setup.home, except: ["", "", ""] } : null;
   const isOfPool = attempt.cloudNodes?.some((node) => node === attempt.parts[partIndex]?.node);
-  return isOfPool && owner === null && setup.container === undefined && paths.home !== "/"
-    ? { path: paths.home, except: [dataDir, dirname(jobsDir)] }
+  return isOfPool && owner === null && paths.home !== "/"
+    ? { path: paths.home, except: [dataDir, dirname(jobsDir), ""] }
     : null;
+}
+
+/** In a container, a user other than root has the attempt's folder for a home. Null if its files are results anyway. */
+function findContainerHome(context: Context, entry: AssignedEntry): RentedHome | null {
+  const { dir, folders, ofMesh, checkpoint } = writtenFolders(context, entry);
+  if (hasEmptyFolder(entry) || folders.some(({ path }) => path === dir)) return null;
+  const names = [...ofMesh, CODE_FOLDER_NAME, SHARED_FOLDER_NAME, HOME_FILES_NAME];
+  if (checkpoint !== null) names.push(relative(dir, checkpoint));
+  return { path: dir, except: ["", "", names.join("\n")] };
 }
 
 /** From now on, new files in the home count as the job's. */
