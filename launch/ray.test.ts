@@ -30,7 +30,10 @@ it.each([
   ["2.61.0", "token", true, true],
   ["2.100.0", "token", true, true],
   ["3.0.0.dev0", "token", true, true],
-  ["2.51.1", "token", false, true],
+  ["2.51.1", "token", false, false],
+  ["2.52.0", "token", false, true],
+  ["2.51.1", "disabled", false, true],
+  ["2.51.1", "disabled", true, false],
 ])("Ray %s in mode %s, with other users: %s, starts: %s", (version, mode, hasOthers, starts) => {
   const toolkit = { kind: "everyNode", framework: "ray", commandLine: ":", processesPerNode: null } as const;
   const ray = `ray() { [ "$1" = --version ] && echo "ray, version ${version}" || exit 7; }`;

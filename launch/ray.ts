@@ -11,12 +11,19 @@ const JOIN_SECONDS_MAX = 600;
 /**
  * Ray has token authentication from 2.52.0 on (docs.ray.io/en/latest/ray-security/token-auth.html). An older one ignores
  * RAY_AUTH_MODE, and prints its version as `ray, version 2.39.0`.
+ *
+ * @param isOptional the job may turn it off
  */
-const AUTHENTICATION_GUARD = `case $RAY_AUTH_MODE:$(ray --version) in
-token:*"version "2.5[2-9].* | token:*"version "2.[6-9][0-9].* | token:*"version "2.[1-9][0-9][0-9].* | token:*"version "[3-9].*) ;;
-*) echo "gpumesh: this Ray has no authentication, so other users could run code in the job: install Ray 2.52 or newer, and do not set RAY_AUTH_MODE" >&2; exit 1 ;;
+function requireAuthentication(isOptional: boolean): string {
+  const cure = isOptional
+    ? "or give --env RAY_AUTH_MODE=disabled if you trust all who can reach its nodes"
+    : "and do not set RAY_AUTH_MODE";
+  return `case $RAY_AUTH_MODE:$(ray --version) in
+${isOptional ? "disabled:* | " : ""}token:*"version "2.5[2-9].* | token:*"version "2.[6-9][0-9].* | token:*"version "2.[1-9][0-9][0-9].* | token:*"version "[3-9].*) ;;
+*) echo "gpumesh: this Ray has no authentication, so other users could run code in the job: install Ray 2.52 or newer, ${cure}" >&2; exit 1 ;;
 esac
 `;
+}
 
 /** The shell line of one node of a Ray cluster. The head runs the driver once all workers have joined. */
 export function rayLine(input: LaunchInput, python: string, driver: string): string {
@@ -33,7 +40,7 @@ export function rayLine(input: LaunchInput, python: string, driver: string): str
   const waitFor = `${python} -W ignore "$GPUMESH_ATTEMPT_DIR/${HELPER_NAME}"`;
   // On one machine, each node takes the first free name for its sockets (`_make_inc_temp` in ray/_private/node.py).
   const turn = isOnLoopback(attempt) ? `${waitFor} nodes ${partIndex} 2>/dev/null && ` : "";
-  const guard = attempt.needsAuthentication ? AUTHENTICATION_GUARD : "";
+  const guard = requireAuthentication(!attempt.needsAuthentication);
   if (partIndex > 0)
     return `${guard}until ${turn}${start} --address ${quoteWord(headAddress(attempt))} --block; do sleep 1; done`;
   const ports = first === null ? "" : ` --dashboard-port ${first} --ray-client-server-port ${first + 1}`;
@@ -65,8 +72,6 @@ const HELPER = `import os, subprocess, sys, time
 import ray
 
 def nodes():
-    if [int(part) for part in ray.__version__.split(".")[:2]] < [2, 52]:
-        print("gpumesh: warning: Ray before 2.52 has no authentication, so other users can run code in this job", file=sys.stderr)
     names = os.environ["GPUMESH_NODES"].split(",")
     for second in range(${JOIN_SECONDS_MAX}):
         joined = [node["NodeName"] for node in ray.nodes() if node["Alive"]]

@@ -381,7 +381,7 @@ export const attempt = z.object({
   sameMachine: z.object({ nodes: z.array(name).max(GANG_NODES_MAX), jobsDir: text }).exactOptional(),
   /** Its program makes the checkpoint directory itself, so an empty one is removed. */
   omitsDirectory: z.literal(true).exactOptional(),
-  /** Its Ray cluster must have authentication, because the mesh has users who may not run commands in every job. */
+  /** Its Ray cluster's authentication cannot be turned off, because the mesh has users who may not run commands in every job. */
   needsAuthentication: z.literal(true).exactOptional(),
   /** A cloud may take its nodes away, so the files that it writes into a home of the mesh are results. */
   keepsHomeFiles: z.literal(true).exactOptional(),
