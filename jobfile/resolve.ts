@@ -200,12 +200,13 @@ function retryOnOf(job: JobFile): ExitCodeRule {
 }
 
 function limitsOf({ memory, resources }: JobFile): NodeLimits {
-  const { cpus, processes, bestEffort } = resources ?? {};
+  const { cpus, processes, bestEffort, allowOomKills } = resources ?? {};
   return defined({
     memoryMiB: given(memory, (size) => valueOf(memoryMiB, size)),
     cpus,
     processes,
     bestEffort: bestEffort || undefined,
+    allowOomKills: allowOomKills || undefined,
   });
 }
 

@@ -88,7 +88,11 @@ const VALUES = {
   gpuIds: oneOf("uuid", "index"),
   slotsPerNode: oneOf(0, 0.5, 4),
   wholeNodes: flag,
-  resources: oneOf({}, { memory: "1.5GiB" }, { cpus: 0.5, processes: 9, bestEffort: true }),
+  resources: oneOf(
+    {},
+    { memory: "1.5GiB" },
+    { cpus: 0.5, processes: 9, bestEffort: true, allowOomKills: true },
+  ),
   time: duration,
   constraints: oneOf({}, { maxWallClockTime: "25h" }),
   name: word,

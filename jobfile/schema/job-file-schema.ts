@@ -98,6 +98,12 @@ const resources = record({
       "If true, a node that cannot enforce these limits runs the job without them. If false, that node refuses the job. Default: false.",
     )
     .optional(),
+  allowOomKills: z
+    .boolean("true or false")
+    .describe(
+      "If true, the job may succeed although a process was killed for lack of memory. Default: false.",
+    )
+    .optional(),
 });
 
 const labelWord = z.string(LABEL_ALLOWED).regex(LABEL_PATTERN, LABEL_ALLOWED);

@@ -112,6 +112,7 @@ const nodeLimits: z.ZodType<NodeLimits> = z.object({
   cpus: z.number().positive().exactOptional(),
   processes: z.int().min(1).exactOptional(),
   bestEffort: z.literal(true).exactOptional(),
+  allowOomKills: z.literal(true).exactOptional(),
 });
 
 const namedValue: z.ZodType<NamedValue> = z.object({

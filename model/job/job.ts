@@ -58,6 +58,8 @@ export interface NodeLimits {
   readonly processes?: number;
   /** A node that cannot enforce a limit leaves it out. */
   readonly bestEffort?: true;
+  /** The job may succeed although the kernel has killed a process of it for lack of memory. */
+  readonly allowOomKills?: true;
 }
 
 export interface NamedValue {

@@ -80,7 +80,10 @@ export const RULES = {
     ...ofEachComponent(spec, (one) => ownServerFaults(view, one)),
   ],
   deadline: ({ spec, now }) => deadlineFaults(spec, now),
-  timeLimit: ({ view, spec }) => timeLimitFaults(view.mesh, spec),
+  limits: ({ view, spec }) => [
+    ...timeLimitFaults(view.mesh, spec),
+    ...ofEachComponent(spec, (one) => oomFaults(view, one)),
+  ],
   priority: ({ view, spec, isPriorityGranted }) => (isPriorityGranted ? [] : priorityFaults(view.mesh, spec)),
   identity: ({ view, spec }) => ofEachComponent(spec, (one) => identityFaults(view, one)),
   secrets: ({ view, spec }) => [
@@ -179,6 +182,13 @@ function whyNotAppended(line: string): string | null {
 /** Nodes of the last release would start the job without its input. */
 function stdinFaults({ mesh }: StateView, spec: JobSpec): readonly Fault[] {
   return hasInput(spec) && mesh !== null && isFrozen(mesh) ? [INPUT_TOO_EARLY] : [];
+}
+
+/** The last release cannot store this property. */
+function oomFaults({ mesh }: StateView, { limits }: JobSpec): readonly Fault[] {
+  if (!limits?.allowOomKills || mesh === null || !isFrozen(mesh)) return [];
+  const allowed = "only once all nodes are upgraded. Remove it: until then, OOM kills are allowed";
+  return [{ path: "resources.allowOomKills", found: "true", allowed }];
 }
 
 /** The job mounts its pool's volumes as it does its own. */

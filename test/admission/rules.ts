@@ -86,7 +86,7 @@ export const ROWS: Record<
       sbatch: "--deadline=now+1hours --time=2-0",
     },
   ],
-  timeLimit: [
+  limits: [
     {
       job: { pool: "strict", time: "2h" },
       says: /limits.time/,

@@ -1,6 +1,8 @@
 import { afterEach, expect, it, vi } from "vitest";
-import { cleanUp, RUNS } from "../testing/agent.fixture.ts";
-import { nodeWith } from "../testing/part.fixture.ts";
+import { nodeId } from "../../../model/ids.ts";
+import type { JobSpec } from "../../../model/job/job.ts";
+import { assignedEntry, cleanUp, RUNS } from "../testing/agent.fixture.ts";
+import { exitsOf, nodeWith, pass } from "../testing/part.fixture.ts";
 import { LimitWatch } from "./limit-watch.ts";
 
 afterEach(async () => {
@@ -35,6 +37,41 @@ it("warns before the part reports its stop", async () => {
   await node.part.start();
   await node.part.stop(0);
   expect(saidBefore).toEqual(["prepared"]);
+});
+
+const OOM = "out of memory: the job's limit is 32 MiB per node";
+const ITEMS = {
+  content: { id: "a".repeat(64), bytes: 1, nodes: [nodeId("n1")] },
+  count: 1,
+  batch: 1,
+  maxFailures: 0,
+  prefix: "",
+};
+
+it.each<[string, string, Partial<JobSpec>, number, boolean]>([
+  ["an OOM kill", OOM, {}, 10, true],
+  ["the limit of processes", "no more processes could be started", {}, 10, false],
+  ["an allowed OOM kill", OOM, { limits: { allowOomKills: true } }, 10, false],
+  ["an OOM kill in a map", OOM, { items: ITEMS }, 10, false],
+  ["an OOM kill during an upgrade", OOM, {}, 9, false],
+])("after %s, a command that succeeds gets a failure or a warning", async (_, limit, own, format, fails) => {
+  const { spec, attempt } = await assignedEntry();
+  const node = await nodeWith({
+    entry: { spec: { ...spec, ...own }, attempt: { ...attempt, format } },
+    program: () => ({ runsForMs: 1_000, code: 0, onTerm: "end" }),
+  });
+  vi.spyOn(node.executor, "limitsReached").mockReturnValue([limit]);
+  const warn = vi.spyOn(node.context.storage, "warn");
+  await node.part.start();
+  await pass(node, 1_000);
+  await exitsOf(node);
+  await node.part.stop(0);
+
+  const failures = node.part.entry.exits.filter(({ code }) => code !== 0);
+  expect(failures).toMatchObject(
+    fails ? [{ code: 137, endedBy: "itself", reason: expect.stringContaining(OOM) }] : [],
+  );
+  expect(warn).toHaveBeenCalledTimes(fails ? 0 : 1);
 });
 
 it("does not repeat the reason of a failure", async () => {

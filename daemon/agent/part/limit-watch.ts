@@ -1,3 +1,4 @@
+import { isFrozen } from "../../../migration/frozen.ts";
 import { errorMessage } from "../../../runtime/errors.ts";
 import { every } from "../../../runtime/periodic.ts";
 import type { ReportedExit } from "../../../model/job/job.ts";
@@ -6,8 +7,10 @@ import type { AssignedEntry } from "../ledger.ts";
 import type { PartContext } from "./part-context.ts";
 
 const LOOK_EVERY_MS = 2_000;
+/** As after SIGKILL. */
+const OOM_EXIT_CODE = 137;
 
-/** Warns when a part reaches its limit of memory or processes. A program that loses a worker may hang, or succeed. */
+/** Notices when a part reaches its limit of memory or processes. A program that loses a worker may hang, or succeed. */
 export class LimitWatch {
   readonly #context: PartContext;
   readonly #handle: PartHandle;
@@ -43,10 +46,25 @@ export class LimitWatch {
     }
   }
 
-  /** Leaves out a limit that is the reason of a failure among these exits. */
+  /**
+   * Adds a failure to exits that are all good, if a process was killed for lack of memory. Slurm ends such a job as OUT_OF_MEMORY.
+   * A map counts its failed items instead.
+   */
+  withOomKill(exits: readonly ReportedExit[]): readonly ReportedExit[] {
+    const { spec, attempt } = this.#entry;
+    const limit = [...this.#reached].find((reached) => reached.startsWith("out of memory"));
+    const isAllowed = spec.limits?.allowOomKills || spec.items !== undefined || isFrozen(attempt);
+    const hasSucceeded = exits.every(({ code, endedBy }) => code === 0 && endedBy === "itself");
+    if (limit === undefined || isAllowed || !hasSucceeded) return exits;
+    const reason = `${limit}; give more --memory, or --set resources.allowOomKills=true if the program survives this`;
+    return [...exits, { command: "subprocess", code: OOM_EXIT_CODE, endedBy: "itself", reason }];
+  }
+
+  /** Warns of the limits, except one that is the reason of a failure among these exits. */
   async report(exits: readonly ReportedExit[]): Promise<void> {
-    const told = new Set(exits.filter(({ endedBy }) => endedBy === "itself").map(({ reason }) => reason));
-    const limits = [...this.#reached].filter((limit) => !told.has(limit)).join("; ");
+    const isTold = (limit: string): boolean =>
+      exits.some(({ endedBy, reason }) => endedBy === "itself" && reason?.startsWith(limit));
+    const limits = [...this.#reached].filter((limit) => !isTold(limit)).join("; ");
     if (limits === "" || limits === this.#reported) return;
     const text = `${limits}. The job may lack the work of a process, so check its results`;
     await this.#context.storage.warn(this.#entry, "limitReached", text);
