@@ -2,6 +2,7 @@ import { beforeEach, expect, it, vi } from "vitest";
 import { defined } from "../../model/defined.ts";
 import { nodeId, type JobId } from "../../model/ids.ts";
 import { indexSet } from "../../model/index-set.ts";
+import type { CheckpointRecord } from "../../model/job/checkpoint.ts";
 import { memberId } from "../../model/job/job-array.ts";
 import type { Dependency, JobSpec } from "../../model/job/job.ts";
 import { endedDetails } from "../../model/job/job-change.ts";
@@ -233,7 +234,7 @@ it("a job does not wait for the node whose loss has ended an earlier job, nor fo
   expect(listParts(submit(after(lost, "after")))).toMatchObject([{ holders: [], isOptional: true }]);
 });
 
-it("a series of singletons outlives a removed, an expired and a lost namesake", () => {
+it("a series of singletons outlives older namesakes that are removed, expired or lost", () => {
   const prepare = ended();
   const series = [ended({ ...SINGLETON, ...after(prepare) }), ended(SINGLETON), ended(SINGLETON)] as const;
   for (const job of [prepare, series[0]]) remove(job);
@@ -247,7 +248,37 @@ it("a series of singletons outlives a removed, an expired and a lost namesake", 
   expect(plan(fifth).chainCut).toEqual({ job: series[2], why: "expired" });
   expect(listParts(fifth)).toMatchObject([{ job: fourth, holders: ["n1"] }]);
   cluster.skip(NODE_TIMEOUT_MS_DEFAULT);
-  expect(listParts(fifth)).toMatchObject([{ job: fourth, holders: [], isOptional: true }]);
+  expect(listParts(fifth)).toMatchObject([{ job: fourth, holders: ["n1"] }]);
+  expect(listParts(fifth)[0]).not.toHaveProperty("isOptional");
+  const job = cluster.job(fifth);
+  const resuming = { ...job, spec: { ...job.spec, resumes: { job: fourth, first: fourth } } };
+  const saved = { ...job, steps: [{ attempt: 1, parts: [] } as unknown as CheckpointRecord] };
+  for (const reader of [resuming, saved])
+    expect(locateInputs(cluster.state, reader, cluster.now).inputs).toMatchObject([
+      { parts: [{ job: fourth, holders: [], isOptional: true }] },
+    ]);
+});
+
+it("a singleton needs only the newest files of its series", () => {
+  const series = [ended(SINGLETON), ended(SINGLETON)];
+  const parts = listParts(submit(SINGLETON));
+  expect(parts.map(({ job, isOptional }) => [job, isOptional])).toEqual([
+    [series[0], true],
+    [series[1], undefined],
+  ]);
+});
+
+it.each(["removed", "expired"])("refuses a singleton whose newest namesake is %s", (how) => {
+  const [first, last] = [ended(SINGLETON), ended(SINGLETON)];
+  const changes = [{ id: resultsKey(last, 1, "n1"), node: nodeId("n1"), isThere: false }];
+  if (how === "removed") remove(last);
+  else cluster.must({ kind: "noteCopies", at: cluster.now, changes, isExpiry: true });
+  expect(() => submit(SINGLETON)).toThrow(new RegExp(`job ${last}.*${how}.*--order-only`));
+  const fromFirst = submit({ ...SINGLETON, ...after(first) });
+  expect(locate(fromFirst)).toMatchObject([{ job: first }]);
+  cluster.cancel(fromFirst);
+  const anew = ended({ ...SINGLETON, orderOnly: true });
+  expect(run(submit(SINGLETON))).toEqual([anew]);
 });
 
 it("a series of singletons goes on through a removed namesake that left no files", () => {

@@ -118,12 +118,14 @@ export function* mapSources(
 }
 
 /** Why the job cannot get the files that it would find on a shared disk; null if it can. */
-export function whyChainIsBroken(view: StateView, reader: Reader): string | null {
+export function whyChainIsBroken(view: StateView, reader: Submission): string | null {
   const { copiedFrom: own = "", copied, code } = reader.spec;
   const tasks = new Map<JobId, number>();
   const byTask = new Set(reader.spec.follows?.filter((link) => link.byTask).map(({ job }) => job));
-  const sampler = new TaskSampler();
-  for (const { job, isSource, isOptional, whole } of walk(view, reader, new Set(), { sampler })) {
+  const cuts: ChainCut[] = [];
+  let getsSeries = false;
+  const options = { sampler: new TaskSampler(), onCut: (cut: ChainCut) => cuts.push(cut) };
+  for (const { job, isSource, isOptional, whole } of walk(view, reader, new Set(), options)) {
     const { copiedFrom: other } = job.spec;
     const mayLeaveFiles = !isTerminal(job.state) || hasResults(view, job);
     if (
@@ -137,16 +139,26 @@ export function whyChainIsBroken(view: StateView, reader: Reader): string | null
     )
       return `job ${job.id} belongs to the folder ${other}, so its files cannot reach a copy of ${own}. Submit both jobs from one folder; or, ${ONLY_WAIT}`;
     if (!isSource) continue;
+    getsSeries ||= mayLeaveFiles && continuesFrom(view, reader, job.id);
     if (job.removed !== undefined && hasResults(view, job))
       return `this job would start from the files of job ${job.id}, which was removed; ${ONLY_WAIT}`;
     if (whole === undefined || tasks.has(whole) || byTask.has(whole)) continue;
     const array = view.array(whole);
     tasks.set(whole, array ? countIndexes(array.indexes) : (view.sweeps.get(whole)?.trials ?? 0));
   }
+  const cut = cuts.find(({ job, why }) => why !== "limit" && continuesFrom(view, reader, job));
+  if (cut !== undefined && !getsSeries)
+    return `this singleton would start without the files of its series, because job ${cut.job} ${cut.why === "removed" ? "was removed" : "has expired results"}; to begin anew, add --order-only`;
   const [large, count] = tasks.entries().find(([, size]) => size > INPUT_TASKS_MAX) ?? [];
   return large === undefined
     ? null
     : `this job would start from the files of the ${count} jobs of ${large}, but the limit is ${INPUT_TASKS_MAX}; ${ONLY_WAIT}`;
+}
+
+/** Whether the reader is a singleton that goes on from the files of that job or array, and not from a checkpoint. */
+export function continuesFrom(view: StateView, { spec }: Submission, id: JobId): boolean {
+  if (!spec.singleton || (spec.resumes ?? spec.resumeBucket) !== undefined) return false;
+  return (view.job(id) ?? view.array(id))?.spec.name === spec.name;
 }
 
 interface Reached extends Source {

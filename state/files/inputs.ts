@@ -15,7 +15,8 @@ import type { ResultPart } from "../../model/job/results.ts";
 import { isAllowedFailure } from "../array-outcome.ts";
 import { hasResults } from "../components.ts";
 import type { StateView } from "../state-view.ts";
-import { findCut, listRepeated, listSources, type Source } from "./chains.ts";
+import { isSave } from "../checkpoints.ts";
+import { continuesFrom, findCut, listRepeated, listSources, type Source } from "./chains.ts";
 import { jobOrTasks, resultParts } from "./results.ts";
 import { hasLeftFiles } from "../../model/job/last-run.ts";
 
@@ -31,7 +32,7 @@ interface Whole {
  */
 export function locateInputs(
   view: StateView,
-  reader: Submission,
+  reader: Submission & Pick<JobSummary, "steps">,
   now: number,
 ): Pick<Attempt, "inputs" | "chainCut"> {
   const { spec } = reader;
@@ -60,11 +61,19 @@ export function locateInputs(
   const wholes = Array.from(groups, ([job, ofWhole]) => ({ job, sources: ofWhole }));
   const missed = findMissed(view, reader, wholes);
   const resumed = new Map(sources.flatMap(({ job }) => listResumed(job)));
+  // Without the newest files of its series, a singleton that has no save of its own would begin anew.
+  const needed = reader.steps?.some(isSave)
+    ? undefined
+    : wholes.findLast(({ job }) => continuesFrom(view, reader, job))?.job;
   const inputs = [
-    ...wholes.map((whole, nth) => ({
-      ...toInput(view, spec, now, { ...whole, ids: whole.sources.map(({ job }) => job.id) }),
+    ...wholes.map(({ job: id, sources: own }, nth) => ({
+      ...toInput(view, spec, now, {
+        job: id,
+        ids: own.map(({ job }) => job.id),
+        sources: id === needed ? own.map((source) => ({ ...source, isOptional: false })) : own,
+      }),
       isInherited: true as const,
-      ...defined({ resumed: resumed.get(whole.job) }),
+      ...defined({ resumed: resumed.get(id) }),
       ...(missed[nth]?.length && { missed: indexSet(missed[nth]) }),
     })),
     ...named.map((one) => toInput(view, spec, now, one)),
