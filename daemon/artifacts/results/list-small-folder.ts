@@ -1,11 +1,12 @@
 import fs from "node:fs";
 import { readdir } from "node:fs/promises";
+import { dirname } from "node:path";
 import { files } from "../../guarded-fs/files.ts";
 import { readMounts } from "../../guarded-fs/mount-location.ts";
 import type { FindOptions, FoundFile } from "./find-files.ts";
 import type { WrittenFolder } from "./made-results.ts";
 
-const { O_DIRECTORY, O_NOFOLLOW, O_RDONLY, S_IRUSR, S_IXUSR } = fs.constants;
+const { O_DIRECTORY, O_NOFOLLOW, O_RDONLY, S_IRUSR, S_IXOTH, S_IXUSR } = fs.constants;
 export const SMALL_ENTRIES_MAX = 64;
 /** The size of a folder itself bounds the number of its names, before they are read. */
 const FOLDER_BYTES_MAX = 4_096;
@@ -74,6 +75,10 @@ export async function listSmallFolder(
         .some((mount) => mount.startsWith(`${root}/`))
     )
       return null;
+    for (let above = root; owner !== undefined && above !== "/";) {
+      const facts = fs.lstatSync((above = dirname(above)), { bigint: true });
+      if ((Number(facts.mode) & S_IXOTH) === 0 && !grants(facts, S_IXUSR)) return null;
+    }
     if (newerThan !== undefined && files.ownPath(newerThan) === null) return null;
     const mark = newerThan === undefined ? undefined : fs.lstatSync(newerThan, { bigint: true });
     if (mark?.isFile() === false) return null;
