@@ -24,9 +24,11 @@ async function succeeds(script: string, path: string, user: string | undefined):
   if (found === null || found.isFile) return false;
   const rights = as.kind === "user" ? dropPrivileges(as.user) : [];
   const program = startProgram({ argv: [...rights, "/bin/sh", "-c", script, "sh", path], env: {} });
-  using _ = setTimeout(() => program.kill("SIGTERM"), ENTER_MS_MAX);
-  return await program.ended.then(
-    ({ code }) => code === 0,
-    () => false,
-  );
+  await program.started;
+  // No answer is not a "no".
+  const late = (): void =>
+    program.kill("SIGTERM", new Error(`${path} has not answered for ${ENTER_MS_MAX} ms`));
+  // After a stall of this process, timers come before the answer that is there already.
+  using _ = setTimeout(() => setImmediate(late), ENTER_MS_MAX);
+  return (await program.ended).code === 0;
 }

@@ -1,4 +1,5 @@
 import { execFileSync } from "node:child_process";
+import { once } from "node:events";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -77,4 +78,14 @@ it("ends with its parent, passes on none of its files, and leaves a detached pro
   await untilGone(Number(server));
   await vi.waitUntil(() => existsSync(join(folder, "kept")), HANG_MS);
   expect(readFileSync(join(folder, "kept"), "utf8")).toBe("three");
+});
+
+it("ends the scripts of a server that has died", async () => {
+  const script = sh("echo $$ $PPID; exec sleep 600");
+  const [line] = await once(script.stdout, "data");
+  const [pid = 0, server = 0] = String(line).split(" ").map(Number);
+  expect(server).toBeGreaterThan(1);
+  process.kill(server, "SIGKILL");
+  await expect(script.ended).rejects.toThrow("the fork server has died");
+  await untilGone(pid);
 });

@@ -3,7 +3,7 @@
  * meanwhile. The fork server has none of this process's files open, so its children need no `withoutInheritedFiles`.
  *
  * It starts with the first program, and ends with this process. Its children outlive it. If it dies, all who wait for a
- * program get an error, and the next program starts another server.
+ * program get an error, those programs get SIGTERM, and the next program starts another server.
  */
 import { spawn } from "node:child_process";
 import { getCompileCacheDir } from "node:module";
@@ -13,10 +13,13 @@ import { fileURLToPath } from "node:url";
 import { withoutInheritedFiles } from "../processes/inherited-files.ts";
 import type { Program, ProgramEnd, Reply, Request } from "./protocol.ts";
 import { readLines } from "./read-lines.ts";
+import { hasErrorCode } from "../../../runtime/errors.ts";
 
 export interface StartedProgram {
   /** The program waits while nobody reads. */
   readonly stdout: Readable;
+  /** Resolves once the program runs, or `ended` is settled. */
+  readonly started: Promise<void>;
   /** Rejects if the program was not started, or the server has died. Then `stdout` ends early. */
   readonly ended: Promise<ProgramEnd>;
   /** Does not wait for the program, which may be stuck in the kernel: `ended` rejects with `reason` at once. */
@@ -30,6 +33,8 @@ export function startProgram(program: Program): StartedProgram {
 
 const MAIN = fileURLToPath(new URL("./main.js", import.meta.url));
 const SMALL_PROCESS = ["--max-semi-space-size=1", "--v8-pool-size=1", "--no-opt", "--no-maglev"];
+/** A server that has answered no start for two such times is killed. One may pass while the whole machine is suspended. */
+const WATCH_EVERY_MS = 30_000;
 
 let server: ForkServer | undefined;
 
@@ -37,6 +42,8 @@ interface Running extends PromiseWithResolvers<ProgramEnd> {
   readonly stdout: Readable;
   /** Whether the server holds back further output. */
   isPaused: boolean;
+  readonly started: PromiseWithResolvers<void>;
+  pid?: number;
 }
 
 class ForkServer {
@@ -46,17 +53,28 @@ class ForkServer {
   /** The programs that keep this process alive, as its own children would. */
   readonly #attached = new Set<number>();
   #lastId = 0;
+  /** How often the watch has seen a start without an answer, since the last answer of any kind. */
+  #silentLooks = 0;
 
   constructor(onEnd: () => void) {
     const argv = [process.execPath, ...SMALL_PROCESS, MAIN, String(process.pid)];
     const [program, ...words] = withoutInheritedFiles(argv);
+    // Not NODE_OPTIONS, whose modules may print among the replies, and none of the daemon's credentials.
+    const { PATH, LD_LIBRARY_PATH } = process.env;
     const child = spawn(program, words, {
       cwd: "/",
-      env: { ...process.env, NODE_COMPILE_CACHE: getCompileCacheDir() },
+      env: { PATH, LD_LIBRARY_PATH, NODE_COMPILE_CACHE: getCompileCacheDir() },
       stdio: ["pipe", "pipe", "inherit"],
     });
+    const watch = setInterval(() => {
+      if (this.#running.values().some(({ pid }) => pid === undefined) && ++this.#silentLooks > 2)
+        child.kill("SIGKILL");
+    }, WATCH_EVERY_MS).unref();
     const end = (why: string): void => {
       onEnd();
+      clearInterval(watch);
+      // Their callers take them as ended.
+      for (const id of this.#attached) terminate(this.#running.get(id)?.pid);
       for (const id of this.#running.keys()) this.#finish(id)?.reject(new Error(`the fork server ${why}`));
     };
     child.unref();
@@ -76,7 +94,12 @@ class ForkServer {
       if (running.isPaused) this.#send({ id, more: true });
       running.isPaused = false;
     };
-    const running: Running = { ...Promise.withResolvers(), stdout: new Readable({ read }), isPaused: false };
+    const running: Running = {
+      ...Promise.withResolvers(),
+      started: Promise.withResolvers(),
+      stdout: new Readable({ read }),
+      isPaused: false,
+    };
     // The caller may still be reading `stdout`.
     running.promise.catch(() => undefined);
     this.#running.set(id, running);
@@ -89,13 +112,17 @@ class ForkServer {
       if (this.#running.has(id)) this.#send({ id, kill: signal });
       this.#finish(id)?.reject(reason);
     };
-    return { stdout: running.stdout, ended: running.promise, kill };
+    return { stdout: running.stdout, started: running.started.promise, ended: running.promise, kill };
   }
 
   #receive(reply: Reply): void {
+    this.#silentLooks = 0;
     const running = this.#running.get(reply.id);
     if (running === undefined) return;
-    if ("base64" in reply) {
+    if ("pid" in reply) {
+      running.pid = reply.pid;
+      running.started.resolve();
+    } else if ("base64" in reply) {
       running.isPaused = true;
       running.stdout.push(Buffer.from(reply.base64, "base64"));
     } else if ("end" in reply) this.#finish(reply.id)?.resolve(reply.end);
@@ -104,6 +131,7 @@ class ForkServer {
 
   #finish(id: number): Running | undefined {
     const running = this.#running.get(id);
+    running?.started.resolve();
     running?.stdout.push(null);
     this.#running.delete(id);
     this.#attached.delete(id);
@@ -113,5 +141,13 @@ class ForkServer {
 
   #send(request: Request): void {
     this.#requests?.write(`${JSON.stringify(request)}\n`);
+  }
+}
+
+function terminate(pid: number | undefined): void {
+  try {
+    if (pid !== undefined) process.kill(pid, "SIGTERM");
+  } catch (error) {
+    if (!hasErrorCode(error, "ESRCH", "EPERM")) throw error;
   }
 }

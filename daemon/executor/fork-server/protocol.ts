@@ -25,9 +25,12 @@ export type Request = { readonly id: number } & (
   | { readonly kill: NodeJS.Signals }
 );
 
-export type Reply = { readonly id: number } & (
-  | { readonly base64: string }
-  | { readonly end: ProgramEnd }
-  /** Why the program was not started. */
-  | { readonly error: string }
-);
+export type Reply = { readonly id: number } &
+  /** The first reply to a start. */
+  (
+    | { readonly pid: number }
+    | { readonly base64: string }
+    | { readonly end: ProgramEnd }
+    /** Why the program was not started. */
+    | { readonly error: string }
+  );

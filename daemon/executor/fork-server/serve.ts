@@ -50,6 +50,7 @@ function start({ argv: [program = "", ...words], env, input, detached }: Program
 
 function follow(id: number, child: ChildProcess): void {
   children.set(id, child);
+  if (child.pid !== undefined) reply({ id, pid: child.pid });
   let stderr = "";
   child.stderr?.setEncoding("utf8").on("data", (text: string) => {
     stderr = (stderr + text).slice(0, STDERR_CHARACTERS_MAX);

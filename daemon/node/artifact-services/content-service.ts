@@ -128,12 +128,11 @@ export function contentPeerCalls(
       sizes: await logCopies.append(request.origin, request.ranges),
     })),
     CopyLogs: unary(({ request }) => logShipper.copy(request.origin, request.to).then(() => ({}))),
-    LookForFolder: (call, callback) => {
-      const { path, runAs: named, confined } = call.request;
+    LookForFolder: unary(async ({ request: { path, runAs: named, confined } }) => {
       const user = userOfJob({ ...(named !== "" && { runAs: named }), confined }, runAs);
       const account = findUser(user ?? String(process.getuid?.())) ?? null;
-      void mayStartIn(path, user).then((found) => callback(null, { found, account }));
-    },
+      return { found: await mayStartIn(path, user), account };
+    }),
   };
 }
 
