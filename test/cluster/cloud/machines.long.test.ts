@@ -55,7 +55,7 @@ describe("a development mesh", () => {
     writeFileSync(file, JSON.stringify({ pool: "cloud", nodeCount: 3, ...command }));
     expect(await gpumesh("pool", "plan", "cloud", "-f", file)).toContain("and would have 3");
     for (const nodeCount of [2, 1, 3]) {
-      const job = { pool: "cloud", nodeCount, ...(nodeCount === 2 ? onEveryNode : command) };
+      const job = { pool: "cloud", nodeCount, shared: false, ...(nodeCount === 2 ? onEveryNode : command) };
       const submitted = await mesh.submit(JSON.stringify(job));
       if (submitted.kind === "faults") throw new Error(JSON.stringify(submitted.faults));
       jobs.push(submitted.jobId);
