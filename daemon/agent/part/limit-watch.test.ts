@@ -80,3 +80,14 @@ it("does not repeat the reason of a failure", async () => {
   await watch.report([{ command: "task-0", code: 137, endedBy: "itself", reason: "out of memory" }]);
   expect(warn).not.toHaveBeenCalled();
 });
+
+it("an OOM kill fails a node whose task is stopped at the end, such as a worker of Ray", async () => {
+  const { spec, attempt } = await assignedEntry();
+  const node = await nodeWith({ entry: { spec, attempt: { ...attempt, format: 10 } }, program: () => RUNS });
+  vi.spyOn(node.executor, "limitsReached").mockReturnValue([OOM]);
+  const watch = new LimitWatch(node.context, node.part.handle, node.part.entry);
+  watch.look();
+  const exits = [{ command: "task-1", code: 143, endedBy: "stopped", reason: null }] as const;
+  expect(watch.withOomKill(exits, () => true).at(-1)).toMatchObject({ code: 137, endedBy: "itself" });
+  expect(watch.withOomKill(exits, () => false)).toEqual(exits);
+});

@@ -50,11 +50,13 @@ export class LimitWatch {
    * Adds a failure to exits that are all good, if a process was killed for lack of memory. Slurm ends such a job as OUT_OF_MEMORY.
    * A map counts its failed items instead.
    */
-  withOomKill(exits: readonly ReportedExit[]): readonly ReportedExit[] {
+  withOomKill(exits: readonly ReportedExit[], serves: (command: string) => boolean): readonly ReportedExit[] {
     const { spec, attempt } = this.#entry;
     const limit = [...this.#reached].find((reached) => reached.startsWith("out of memory"));
     const isAllowed = spec.limits?.allowOomKills || spec.items !== undefined || isFrozen(attempt);
-    const hasSucceeded = exits.every(({ code, endedBy }) => code === 0 && endedBy === "itself");
+    const hasSucceeded = exits.every(({ command, code, endedBy }) =>
+      endedBy === "itself" ? code === 0 : serves(command),
+    );
     if (limit === undefined || isAllowed || !hasSucceeded) return exits;
     const reason = `${limit}; give more --memory, or --set resources.allowOomKills=true if the program survives this`;
     return [...exits, { command: "subprocess", code: OOM_EXIT_CODE, endedBy: "itself", reason }];

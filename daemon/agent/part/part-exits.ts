@@ -54,6 +54,11 @@ export class PartExits {
     return this.#exits.has(command);
   }
 
+  /** Whether the command runs until it is stopped, also in a job that succeeds. */
+  serves(command: string): boolean {
+    return this.#tasks.some(({ name, serves }) => serves === true && name === command);
+  }
+
   /** Every task that ends by itself has ended, and no exit is in doubt. */
   get areComplete(): boolean {
     return (

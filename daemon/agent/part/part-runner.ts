@@ -394,7 +394,9 @@ export class PartRunner implements GpuHolder {
       await announced;
       // SIGTERM does not wait for the disk.
       this.#noticeRecorded ??= this.#recordNotice();
-      const exits = this.#limits.withOomKill(await this.#endProcesses(graceMs));
+      const exits = this.#limits.withOomKill(await this.#endProcesses(graceMs), (name) =>
+        this.exits.serves(name),
+      );
       // The metric may be in a file on a volume, which the next steps unmount.
       const reading = await this.#finishMetric(exits);
       // The GPUs are checked before the save, during which the leader may give them away.
