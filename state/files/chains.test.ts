@@ -268,6 +268,12 @@ it("a singleton needs only the newest files of its series", () => {
   ]);
 });
 
+it("a singleton needs the files of its series' last success too", () => {
+  const [done] = [ended(SINGLETON), ended(SINGLETON, 1)];
+  const [first] = listParts(submit(SINGLETON));
+  expect([first?.job, first?.isOptional]).toEqual([done, undefined]);
+});
+
 it.each(["removed", "expired"])("refuses a singleton whose newest namesake is %s", (how) => {
   const [first, last] = [ended(SINGLETON), ended(SINGLETON)];
   const changes = [{ id: resultsKey(last, 1, "n1"), node: nodeId("n1"), isThere: false }];

@@ -62,15 +62,20 @@ export function locateInputs(
   const missed = findMissed(view, reader, wholes);
   const resumed = new Map(sources.flatMap(({ job }) => listResumed(job)));
   // Without the newest files of its series, a singleton that has no save of its own would begin anew.
-  const needed = reader.steps?.some(isSave)
-    ? undefined
-    : wholes.findLast(({ job }) => continuesFrom(view, reader, job))?.job;
+  // A node's loss excuses the files of the job that it has ended, so those of the last success are needed too.
+  const series = reader.steps?.some(isSave)
+    ? []
+    : wholes.filter(({ job }) => continuesFrom(view, reader, job));
+  const lastSuccess = series.findLast((whole) =>
+    whole.sources.every(({ job }) => job.state.kind === "succeeded"),
+  );
+  const needed = [series.at(-1)?.job, lastSuccess?.job];
   const inputs = [
     ...wholes.map(({ job: id, sources: own }, nth) => ({
       ...toInput(view, spec, now, {
         job: id,
         ids: own.map(({ job }) => job.id),
-        sources: id === needed ? own.map((source) => ({ ...source, isOptional: false })) : own,
+        sources: needed.includes(id) ? own.map((source) => ({ ...source, isOptional: false })) : own,
       }),
       isInherited: true as const,
       ...defined({ resumed: resumed.get(id) }),
