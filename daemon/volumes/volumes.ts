@@ -51,8 +51,12 @@ export class Volumes implements VolumeMounts {
     deadlineMs: number,
     signal: AbortSignal,
   ): Promise<Readiness> {
-    const forbidden = await whyForbidden(wanted);
-    if (forbidden !== null) return readyUnless(forbidden);
+    try {
+      const forbidden = await whyForbidden(wanted);
+      if (forbidden !== null) return readyUnless(forbidden);
+    } catch (error) {
+      return { kind: "refused", reason: errorMessage(error), outage: "storage" };
+    }
     const { executor } = this.#options;
     const handle = this.#handleOf(wanted.part);
     // What is mounted may hang.
