@@ -41,7 +41,9 @@ describe("a pool whose machines are network namespaces", () => {
     await client.createPool("lab", { provider: "netns", ...shape });
     const customToolkitSettings = { commandLine: "ip -brief address show dev eth0" };
     const ids = await Promise.all(
-      [2, 1, 3].map((nodeCount) => on.mesh.submit({ pool: "lab", nodeCount, customToolkitSettings })),
+      [2, 1, 3].map((nodeCount) =>
+        on.mesh.submit({ pool: "lab", nodeCount, shared: false, customToolkitSettings }),
+      ),
     );
     for (const id of ids) await on.mesh.succeeded(id);
     expect(await on.mesh.log(ids[2] ?? 0)).toMatch(/10\.77\.0\.1\d\/24/);

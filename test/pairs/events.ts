@@ -142,7 +142,7 @@ function takeAllNodes(site: Site, trainings: readonly Training[]): Promise<unkno
   const take = (pool: string) =>
     site.shell(
       "operator",
-      `gpumesh run --no-upload --priority high --pool ${pool} --nodes ${POOL_SIZE} -- true`,
+      `gpumesh run --no-upload --no-shared --priority high --pool ${pool} --nodes ${POOL_SIZE} -- true`,
     );
   return Promise.all(pools.values().map(take));
 }
@@ -150,7 +150,7 @@ function takeAllNodes(site: Site, trainings: readonly Training[]): Promise<unkno
 /** So a gang of two has a place to move to. Returns what undoes that. */
 async function rentAllMachines({ head }: Site): Promise<() => Promise<unknown>> {
   await head.does(`gpumesh pool resize rented --dedicated ${POOL_SIZE}`);
-  await head.does(`gpumesh run --no-upload --pool rented --nodes ${POOL_SIZE} -- true`);
+  await head.does(`gpumesh run --no-upload --no-shared --pool rented --nodes ${POOL_SIZE} -- true`);
   return () => head.does(`gpumesh pool autoscale rented --dedicated 0-${POOL_SIZE}`);
 }
 
@@ -159,7 +159,7 @@ async function widenNodes(site: Site): Promise<() => Promise<unknown>> {
   const setSlots = `sudo sed -i -E 's/"slots": ?\\w+/"slots": ${SLOTS}/' ${DATA_DISK}/daemon.json`;
   for (const node of site.nodes) await node.does(`${setSlots} && sudo systemctl restart gpumesh`);
   for (const pool of POOLS)
-    await site.head.does(`gpumesh run --no-upload --pool ${pool} --nodes ${POOL_SIZE} -- true`);
+    await site.head.does(`gpumesh run --no-upload --no-shared --pool ${pool} --nodes ${POOL_SIZE} -- true`);
   return async () => {
     for (const pool of POOLS) await site.setPool(pool);
     await undoRent();
