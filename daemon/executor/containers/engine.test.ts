@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { createServer } from "node:http";
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -21,10 +21,18 @@ const gpus = ["GPU-1", "GPU-2"];
 
 afterEach(() => vi.unstubAllEnvs());
 
+/** A pull first asks which images the engine has. */
+function answersImageList({ url = "" }: IncomingMessage, response: ServerResponse): boolean {
+  const isAsked = url.includes("/images/json");
+  if (isAsked) response.writeHead(200, { "content-type": "application/json" }).end("[]");
+  return isAsked;
+}
+
 /** Returns the calls that the engine has got, as they come. An answer of null breaks the connection. */
 async function serveEngine(answer: (call: string, body: string) => [number, object?] | null) {
   const calls: string[] = [];
   const server = createServer((request, response) => {
+    if (answersImageList(request, response)) return;
     const call = `${request.method} ${request.url?.replace(/\?.*/, "").split("/").at(-1)}`;
     calls.push(call);
     void request.toArray().then((pieces) => {
@@ -91,7 +99,9 @@ describe("the container of a part", () => {
 
   it("has an image that is pulled with the job's own credentials, if the job has some", async () => {
     const shown: string[] = [];
-    const server = createServer(({ method, headers }, response) => {
+    const server = createServer((request, response) => {
+      if (answersImageList(request, response)) return;
+      const { method, headers } = request;
       if (method === "POST") shown.push(String(headers["x-registry-auth"]));
       response.writeHead(method === "POST" ? 200 : 404).end('{"error":"denied"}\n');
     }).listen(0, "127.0.0.1");
@@ -109,8 +119,9 @@ describe("the container of a part", () => {
 
   it("waits for a registry if the engine reports too many requests during the pull", async () => {
     const said = { errorDetail: { message: "toomanyrequests: slow down" } };
-    const server = createServer(({ method }, response) => {
-      response.writeHead(method === "POST" ? 200 : 404).end(`${JSON.stringify(said)}\n`);
+    const server = createServer((request, response) => {
+      if (answersImageList(request, response)) return;
+      response.writeHead(request.method === "POST" ? 200 : 404).end(`${JSON.stringify(said)}\n`);
     }).listen(0, "127.0.0.1");
     await once(server, "listening");
     vi.stubEnv("DOCKER_HOST", `tcp://127.0.0.1:${(server.address() as AddressInfo).port}`);
