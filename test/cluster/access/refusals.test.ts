@@ -137,7 +137,7 @@ describe("strangers and malformed requests", () => {
       expect(large).toMatchObject({ kind: "faults" });
       expect(JSON.stringify(large)).toMatch(/1 MiB|1,?048,?576/);
       const larger = mesh.client.submit("x".repeat(5 * JOB_FILE_BYTES_MAX));
-      await expect(larger).rejects.toMatchObject({ code: "RESOURCE_EXHAUSTED" });
+      await expect(larger).rejects.toThrow("the request has more than 4 MiB, the limit");
     });
 
     it("an invalid request id", async () => {

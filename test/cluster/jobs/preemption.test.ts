@@ -62,7 +62,7 @@ it("an urgent gang preempts two running jobs, which save their work and continue
   for (const id of counters) {
     const { attempts } = await mesh.succeeded(id);
     expect(attempts.map(({ outcome }) => outcome)).toEqual(["preempted", "succeeded"]);
-    expect(attempts[0]?.reason).toBe(`job ${urgent} (high) takes its place`);
+    expect(attempts[0]?.reason).toContain(`job ${urgent} of admin (high) takes its place`);
     expect(await mesh.log(id)).toMatch(/^from [1-9]\d*\n$/);
   }
 });
