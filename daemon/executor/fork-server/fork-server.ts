@@ -27,9 +27,16 @@ export interface StartedProgram {
 }
 
 export function startProgram(program: Program): StartedProgram {
-  server ??= new ForkServer(() => (server = undefined));
-  return server.start(program);
+  return programs.start(program);
 }
+
+/** The simulators replace `start`. */
+export const programs = {
+  start(program: Program): StartedProgram {
+    server ??= new ForkServer(() => (server = undefined));
+    return server.start(program);
+  },
+};
 
 const MAIN = fileURLToPath(new URL("./main.js", import.meta.url));
 const SMALL_PROCESS = ["--max-semi-space-size=1", "--v8-pool-size=1", "--no-opt", "--no-maglev"];

@@ -7,6 +7,8 @@ import net from "node:net";
 import timers from "node:timers/promises";
 import { runningProcess } from "../node-globals.ts";
 import type { FileDisk } from "./file-disk.ts";
+import type { Readable } from "node:stream";
+import { programs } from "../../../daemon/executor/fork-server/fork-server.ts";
 
 /**
  * Paths below this folder are on simulated disks, and the first name after it is the machine's. All others are real.
@@ -149,6 +151,20 @@ childProcess.execFile = new Proxy(nativeExecFile, {
     return { stdin: null };
   },
 });
+
+const nativeStart = programs.start.bind(programs);
+programs.start = (program) => {
+  const process = runningProcess();
+  if (process === null) return nativeStart(program);
+  const stdout = { async *[Symbol.asyncIterator]() {} } as unknown as Readable;
+  const ended = new Promise<void>((resolve) => process.environment.soon(resolve));
+  return {
+    stdout,
+    started: Promise.resolve(),
+    ended: ended.then(() => ({ code: 0, signal: null, stderr: "" })),
+    kill: () => undefined,
+  };
+};
 
 /**
  * A server that only checks whether a port is free, which is always true. Everything else happens on the simulated
