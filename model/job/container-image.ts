@@ -8,6 +8,8 @@ export interface ContainerImage {
   readonly pull?: "always";
   /** Like `pull`, but a node keeps an image that no registry has, such as a local build. The default if `isLatest`. */
   readonly checksTag?: true;
+  /** A node with another image of this name than the job's does not run it. The default. */
+  readonly needsOneImage?: true;
   /** Size of /dev/shm; absent for each node's default. */
   readonly shmBytes?: number;
   /** Commands get the environment that the image's entry point sets up. */

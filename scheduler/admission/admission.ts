@@ -173,10 +173,13 @@ export class Admission {
     );
   }
 
-  /** A node of the last release would go on after a failed step, and use /bin/sh, so one job would run in two ways. */
+  /** A node of the last release would go on after a failed step, use /bin/sh or its own image, so one job would run in two ways. */
   #withKnownChecks(asked: JobSpec): JobSpec {
+    if (this.#view.mesh === null || !isFrozen(this.#view.mesh)) return asked;
     const { failFast: _, detectBash: __, ...spec } = asked;
-    return this.#view.mesh !== null && isFrozen(this.#view.mesh) ? spec : asked;
+    if (spec.container === undefined) return spec;
+    const { needsOneImage: _one, ...container } = spec.container;
+    return { ...spec, container };
   }
 
   /** A node of the last release would leave such files inside the checkpoint directory. A map's items arrive after the restore. */

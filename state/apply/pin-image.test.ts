@@ -1,4 +1,4 @@
-import { beforeEach, expect, it } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
 import { jobId, type JobId } from "../../model/ids.ts";
 import type { ResolvedImage } from "../../model/job/resolved-image.ts";
 import { TestCluster, testSpec } from "../testing/cluster.fixture.ts";
@@ -44,6 +44,40 @@ it("warns if the registry's image is used instead of a local build that had look
   prepare(job, { name: "train", id: old.id, createdAt: 1 }, fresh);
   cluster.stop(job);
   expect(prepare(job, { ...fresh, overridesTag: true }, fresh).imageWarning).toContain("on n0 differs");
+});
+
+describe("with another local build on each node", () => {
+  const [older, newer] = [1, 2].map((nth) => ({ name: "train", id: `id-${nth}`, createdAt: nth }));
+  const strict = { container: { ...container, needsOneImage: true } };
+  const failure = {
+    outcome: { kind: "fail", reason: expect.stringMatching(/on n0 differs.*--pull missing/) },
+  };
+
+  it("a gang fails before its ranks start", () => {
+    expect(prepare(cluster.submit({ ...strict, nodeCount: 2 }), older, newer).state).toMatchObject(failure);
+  });
+
+  it("a task fails that would not run the image of its array", () => {
+    const array = cluster.submitArray(2, null, strict);
+    cluster.place(jobId(array + 1), "n1");
+    cluster.must(cluster.report(jobId(array + 1), "n1", { kind: "prepared", image: newer }));
+    expect(prepare(jobId(array + 2), older).state).toMatchObject(failure);
+  });
+
+  it("a job that restarts tries another node, and suspects none", () => {
+    const job = cluster.submit(strict);
+    cluster.place(job, "n1");
+    cluster.must(cluster.report(job, "n1", { kind: "prepared", image: newer }));
+    cluster.start(job);
+    cluster.must(cluster.report(job, "n1", { kind: "stopped", exits: [] }));
+    expect(prepare(job, older).state).toMatchObject({ outcome: { kind: "retry", node: "n0" } });
+    cluster.stop(job);
+    expect(cluster.job(job)).toMatchObject({ state: { kind: "queued" }, refusals: 1, failures: 0 });
+    cluster.run(job, "n1");
+    cluster.exit(job, "n1");
+    cluster.stop(job);
+    expect(cluster.node("n0").suspicions).toBeUndefined();
+  });
 });
 
 it.each([

@@ -6,6 +6,7 @@ import type { JobArray } from "../../model/job/job-array.ts";
 import type { JobRecord, Part } from "../../model/job/job.ts";
 import { isSameImage, type ResolvedImage } from "../../model/job/resolved-image.ts";
 import { terminating, type ActiveState } from "../finish.ts";
+import { refusedPreparation } from "../outcome.ts";
 import type { StateView } from "../state-view.ts";
 import type { State } from "../state.ts";
 
@@ -26,13 +27,14 @@ export function unpinImage(state: State, job: JobRecord): JobRecord {
 }
 
 /**
- * Pins the image once all parts have reported theirs. If some have another one, the gang is prepared again, or gets a
- * warning if they cannot pull it.
+ * Pins the image once all parts have reported theirs. If some have another one, the gang is prepared again. If they
+ * cannot pull it, the attempt ends, unless the job accepts their images.
  */
 export function pinImage(
   state: State,
   job: JobRecord,
   current: ActiveState,
+  at: number,
 ): JobRecord & { readonly state: ActiveState } {
   const { attempt } = current;
   const reported = attempt.parts.flatMap(({ image }) => image ?? []);
@@ -58,11 +60,19 @@ export function pinImage(
   const { refreshImage: _, ...unrefreshed } = job;
   const hasLocalBuild = others.some((part) => part.image?.digest === undefined);
   const pinned = { ...(hasLocalBuild ? unrefreshed : job), image, state: current };
-  if (others.length > 0) {
+  if (others[0] !== undefined) {
     const difference = describeDifference(image, others);
     if (image.digest !== undefined && attempt.image === undefined)
       return { ...pinned, state: prepareAgain(`${difference}, so all nodes now use ${image.digest}`) };
     const imageWarning = `${difference}, which cannot be pulled; push the image to a registry, and ${PULL_ALWAYS}`;
+    if (job.spec.container?.needsOneImage) {
+      const reason = `${imageWarning}. To run each node's own image, give --pull missing`;
+      // Only a job that has run is worth another node. For a new one, the image that came first may be the stale one.
+      const isNew = job.history.every(({ startedAt }) => startedAt === null);
+      const refusal = refusedPreparation(job, at, others[0].node, reason, isNew);
+      const state = terminating(current, attempt, { ...refusal, blame: "image" });
+      return { ...pinned, refusals: job.refusals + 1, state };
+    }
     updateGroup(state, job, { imageWarning });
     return { ...pinned, imageWarning };
   }
