@@ -264,25 +264,6 @@ it("warns if a job has replaced the change of a job that was not in its chain", 
   expect(sh("cat code/scores")).toBe("j2\n");
 });
 
-it.each([
-  ["tasks", () => [toInput(1, [["j1"], ["j2"], ["j3"]])]],
-  [
-    "jobs",
-    () => [
-      inherit(1),
-      inherit(2, { missed: [{ first: 0, last: 0, step: 1 }] }),
-      inherit(3, { missed: [{ first: 0, last: 1, step: 1 }] }),
-    ],
-  ],
-])("gives no part of a table for the whole, if parallel %s appended to it", async (_, listInputs) => {
-  sh(`echo old >code/results.csv
-    for job in j1 j2 j3; do mkdir $job; cd $job; echo same >labels.txt; echo $job | tee a.pt rows.jsonl results.csv; cd ..; done`);
-  await Promise.all(["j1", "j2", "j3"].map((node) => serve(node)));
-  expect(await bringAll(...listInputs())).toEqual({ kind: "prepared" });
-  expect(sh("echo $(ls code)")).toBe("a.pt labels.txt\n");
-  expect(warn.mock.calls).toEqual([[expect.stringContaining("starts without results.csv, rows.jsonl,")]]);
-});
-
 it("starts with a warning if no node has an optional part", async () => {
   sh("mkdir j1; touch j1/data");
   await serve("j1");
@@ -302,12 +283,12 @@ it("follows no link of one job with the files of another", async () => {
 });
 
 it("warns if tasks wrote different files to one path, and takes the newest", async () => {
-  sh(`mkdir n3; for node in n1 n2; do mkdir $node/out; echo $node >"$node/out/all scores.json"; done
+  sh(`mkdir n3; for node in n1 n2; do mkdir $node/out; echo $node >"$node/out/all scores.csv"; done
     touch -d 2020-01-01 n2/out/* n3/other`);
   await Promise.all([serve("n1"), serve("n2"), serve("n3")]);
   expect(await bringTasks(["n1"], ["n2"], ["n3"])).toEqual({ kind: "prepared" });
   expect(sh("cat code/out/* code/other")).toBe("n1\n");
-  expect(warn.mock.calls).toEqual([[expect.stringMatching(/out\/all scores\.json.*job files get 2/)]]);
+  expect(warn.mock.calls).toEqual([[expect.stringMatching(/out\/all scores\.csv.*job files get 2/)]]);
 });
 
 it("does not warn of equal files, bytecode, or lists of changes", async () => {

@@ -7,7 +7,7 @@ import { contains, type IndexSet } from "../../../model/index-set.ts";
 import { memberId } from "../../../model/job/job-array.ts";
 import type { JobInput } from "../../../model/job/inputs.ts";
 import { checkPath, parentPath, pathOnDisk, shownPath, storedPath } from "../../../transfer/manifest.ts";
-import { isNamedAsSave, TABLE } from "../../../transfer/save-names.ts";
+import { isNamedAsSave } from "../../../transfer/save-names.ts";
 import { findFiles, TREE_CHANGES_NAME, type FoundFile } from "../../artifacts/results/find-files.ts";
 import { isSameUpload } from "../../artifacts/results/uploaded-files.ts";
 import { parseUploads, type Upload } from "../../../model/job/upload-list.ts";
@@ -21,7 +21,6 @@ import {
 
 const PIECE_BYTES = 1_048_576;
 const SAVES_MAX = 32;
-const TABLES_NAMED_MAX = 5;
 
 type InputPart = JobInput["parts"][number];
 
@@ -52,11 +51,10 @@ interface Options {
 export class MergedInputs {
   /** The entries that the working directory loses, as `LIST_TREE` prints them. */
   readonly removed = new Set<string>();
+  /** The first difference from the files that the jobs have left; null for none. */
+  warning: string | null = null;
   hasChanges = false;
-  #loss: string | undefined;
-  #firstDifference: string | undefined;
-  /** Tables that parallel jobs wrote, with one such job. If they appended, any one version would pass for all rows. */
-  readonly #splitTables = new Map<string, number>();
+  #hasLoss = false;
   readonly #options: Options;
   /** The paths that a later job has written or removed. */
   readonly #settled = new Set<string>();
@@ -72,12 +70,6 @@ export class MergedInputs {
     this.#options = options;
   }
 
-  /** How the tree differs from the files that the jobs have left; null if it does not. */
-  get warning(): string | null {
-    const missing = [this.#loss, describeSplit(this.#splitTables)].filter((one) => one !== undefined);
-    return missing.join("; ") || (this.#firstDifference ?? null);
-  }
-
   /** @param position among the inputs, as in `missed` */
   beginInput(position: number): void {
     this.#position = position;
@@ -85,12 +77,14 @@ export class MergedInputs {
 
   /** The paths whose versions in the present input a later job has knowingly replaced or removed. */
   listUnneeded(): readonly string[] {
-    return [...this.#settled].filter((path) => this.#isReplaced(path));
+    return [...this.#settled].filter((path) => this.#findRival(path) === undefined);
   }
 
-  /** Takes note of a part of the present input that no node has. */
+  /** Takes note of a part of the present input that no node has. No other difference is as large. */
   noteLost({ job, node }: InputPart): void {
-    this.#loss ??= `this job starts without the files that job ${job} wrote on ${node}, because no reachable node has them. If it needs them, cancel it, and see where they are: gpumesh job show ${job}`;
+    if (!this.#hasLoss)
+      this.warning = `this job starts without the files that job ${job} wrote on ${node}, because no reachable node has them. If it needs them, cancel it, and see where they are: gpumesh job show ${job}`;
+    this.#hasLoss = true;
   }
 
   /** Takes all nodes of one task or job of the present input. */
@@ -153,7 +147,7 @@ export class MergedInputs {
       this.#edited.add(path);
       if (now === undefined && this.#options.items) return true;
       if (!isSameUpload(left, now) && !this.#settled.has(path) && !BYTECODE.test(path))
-        this.#firstDifference ??= `job ${part.job} changed ${shownPath(path)}, and so did you after its submit. This job has your version; for the other: gpumesh job files get ${part.job}`;
+        this.warning ??= `job ${part.job} changed ${shownPath(path)}, and so did you after its submit. This job has your version; for the other: gpumesh job files get ${part.job}`;
       return true;
     };
     for (const record of list.split("\0").filter((one) => /^[+a-z]\.\//.test(one))) {
@@ -179,39 +173,26 @@ export class MergedInputs {
     const [other] = versions;
     if (other === undefined || (batch !== undefined && !BYTECODE.test(path)))
       return void versions.push(version);
-    if (!this.#isReplaced(path)) await this.#compareRivals(path, other, version);
+    await this.#warnIfDifferent(path, other, version);
     const isNewer = version.changedAtMs >= other.changedAtMs;
     if (isNewer) versions[0] = version;
     await unlink(isNewer ? other.onDisk : version.onDisk);
   }
 
-  /** Whether a difference would be news. For files other than tables, one warning is enough. */
-  #mustCompare(path: string): boolean {
-    if (TABLE.test(path)) return !this.#splitTables.has(path);
-    return this.#firstDifference === undefined && !BYTECODE.test(path);
+  async #warnIfDifferent(path: string, one: Version, other: Version): Promise<void> {
+    if (this.warning === null && !BYTECODE.test(path) && !(await isEqual(one, other)))
+      this.warning = `jobs ${one.part.job} and ${other.part.job} wrote different versions of ${shownPath(path)}, and this job has only the newest. Give each job's files their own names, or fetch one version: gpumesh job files get ${one.part.job}`;
   }
 
-  async #compareRivals(path: string, one: Version, other: Version): Promise<void> {
-    if (!this.#mustCompare(path) || (await isEqual(one, other))) return;
-    if (TABLE.test(path)) this.#splitTables.set(path, one.part.job);
-    else
-      this.#firstDifference = `jobs ${one.part.job} and ${other.part.job} wrote different versions of ${shownPath(path)}, and this job has only the newest. Give each job's files their own names, or fetch one version: gpumesh job files get ${one.part.job}`;
-  }
-
-  #isReplaced(path: string): boolean {
-    return this.#settled.has(path) && this.#findRival(path) === undefined;
-  }
-
-  /** The version of a later job that had not got the files of the present input. */
+  /** The version of a later job that had not got the files of the present input. One warning is enough. */
   #findRival(path: string): Version | undefined {
     const later = this.#files.get(path);
-    return this.#mustCompare(path) && contains(later?.missed ?? [], this.#position) ? later : undefined;
+    return this.warning === null && contains(later?.missed ?? [], this.#position) ? later : undefined;
   }
 
   async #place(path: string, version: Version, missed: IndexSet): Promise<void> {
     const rival = this.#findRival(path);
-    if (rival !== undefined) await this.#compareRivals(path, version, rival);
-    if (this.#splitTables.has(path)) return this.#leaveOut(path);
+    if (rival !== undefined) await this.#warnIfDifferent(path, version, rival);
     if (this.#settled.has(path)) return;
     if (this.#folders.has(path)) throw describeClash(path);
     await this.#makeFolder(parentPath(path));
@@ -219,15 +200,6 @@ export class MergedInputs {
     await rename(version.onDisk, onDisk);
     this.#files.set(path, { ...version, onDisk, missed });
     this.#settled.add(path);
-  }
-
-  /** The uploaded version goes too. */
-  async #leaveOut(path: string): Promise<void> {
-    const placed = this.#files.get(path);
-    if (placed !== undefined) await unlink(placed.onDisk);
-    this.#files.delete(path);
-    this.#settled.add(path);
-    this.removed.add(`f./${path}`).add(`l./${path}`);
   }
 
   /** It knows all entries of the tree, so it follows no link. */
@@ -254,14 +226,6 @@ function testForPassedOver({ resumed }: JobInput): (path: string) => boolean {
     path.startsWith(start) &&
     isNamedAsSave(path) &&
     !rules.some((one) => one.ignores(shownPath(path.slice(start.length))));
-}
-
-function describeSplit(tables: ReadonlyMap<string, number>): string | undefined {
-  const [job] = tables.values();
-  if (job === undefined) return undefined;
-  const named = [...tables.keys()].toSorted().slice(0, TABLES_NAMED_MAX).map(shownPath);
-  const more = tables.size > named.length ? ` and ${tables.size - named.length} more` : "";
-  return `this job starts without ${named.join(", ")}${more}, because parallel jobs wrote different versions, and their rows cannot be joined. Give each job's files their own names, or fetch a version: gpumesh job files get ${job}`;
 }
 
 function describeClash(path: string): Error {
