@@ -2,11 +2,12 @@
  * Only nodes can resolve a tag: they have the images, the credentials and the route to the registry. So each reports
  * its image when it is prepared, and the first prepared gang pins one for its job, and for its array or sweep.
  */
+import type { NodeId } from "../../model/ids.ts";
 import type { JobArray } from "../../model/job/job-array.ts";
-import type { JobRecord, Part } from "../../model/job/job.ts";
+import type { JobRecord, Outcome, Part } from "../../model/job/job.ts";
 import { isSameImage, type ResolvedImage } from "../../model/job/resolved-image.ts";
 import { terminating, type ActiveState } from "../finish.ts";
-import { refusedPreparation } from "../outcome.ts";
+import { afterOutage, INFRASTRUCTURE_EXIT_CODE } from "../interruption.ts";
 import type { StateView } from "../state-view.ts";
 import type { State } from "../state.ts";
 
@@ -34,7 +35,6 @@ export function pinImage(
   state: State,
   job: JobRecord,
   current: ActiveState,
-  at: number,
 ): JobRecord & { readonly state: ActiveState } {
   const { attempt } = current;
   const reported = attempt.parts.flatMap(({ image }) => image ?? []);
@@ -64,15 +64,11 @@ export function pinImage(
     const difference = describeDifference(image, others);
     if (image.digest !== undefined && attempt.image === undefined)
       return { ...pinned, state: prepareAgain(`${difference}, so all nodes now use ${image.digest}`) };
-    const imageWarning = `${difference}, which cannot be pulled; push the image to a registry, and ${PULL_ALWAYS}`;
     if (job.spec.container?.needsOneImage) {
-      const reason = `${imageWarning}. To run each node's own image, give --pull missing`;
-      // Only a job that has run is worth another node. For a new one, the image that came first may be the stale one.
-      const isNew = job.history.every(({ startedAt }) => startedAt === null);
-      const refusal = refusedPreparation(job, at, others[0].node, reason, isNew);
-      const state = terminating(current, attempt, { ...refusal, blame: "image" });
-      return { ...pinned, refusals: job.refusals + 1, state };
+      const outcome = afterOtherImage(job, others[0].node, difference);
+      return { ...pinned, state: terminating(current, attempt, { ...outcome, blame: "image" }) };
     }
+    const imageWarning = `${difference}, which cannot be pulled; push the image to a registry, and ${PULL_ALWAYS}`;
     updateGroup(state, job, { imageWarning });
     return { ...pinned, imageWarning };
   }
@@ -85,6 +81,18 @@ export function pinImage(
   const imageWarning = `${describeDifference(image, overridden)}, which is used instead and may be stale; for the registry's current image, ${PULL_ALWAYS}`;
   if (group?.imageWarning === undefined) updateGroup(state, job, { imageWarning });
   return { imageWarning, ...pinned };
+}
+
+/** A new job fails, because the image that came first may be the stale one. One that has run waits for a node with its image. */
+function afterOtherImage(job: JobRecord, node: NodeId, difference: string): Outcome {
+  const what = `${difference}, which cannot be pulled`;
+  if (job.history.some(({ startedAt }) => startedAt !== null)) {
+    const reason = `${what}; copy the job's image there with docker save and docker load`;
+    const outcome = afterOutage(job, "registry", node, reason);
+    return outcome.kind === "retry" ? { ...outcome, node } : outcome;
+  }
+  const reason = `${what}; push the right build to a registry, and ${PULL_ALWAYS}. To run each node's own build, give --pull missing`;
+  return { kind: "fail", exitCode: INFRASTRUCTURE_EXIT_CODE, reason };
 }
 
 function describeDifference({ name }: ResolvedImage, parts: readonly Part[]): string {

@@ -128,7 +128,7 @@ function takePrepared(
     ...(restoreMs > (current.attempt.restoreMs ?? 0) && { restoreMs }),
     ...(fetchMs > (current.attempt.fetchMs ?? 0) && { fetchMs }),
   };
-  const pinned = pinImage(state, job, withAttempt(current, attempt), at);
+  const pinned = pinImage(state, job, withAttempt(current, attempt));
   settle(state, { ...pinned, state: job.state }, pinned.state, at);
   return APPLIED;
 }

@@ -208,7 +208,7 @@ export const JOB_OPTIONS: readonly JobOption[] = [
   },
   {
     flags: "--pull <when>",
-    help: "always: ask the registry for a newer image first; missing: use each node's own, even for :latest",
+    help: "always: ask the registry for a newer image first; missing: do not, and accept different local builds",
     heading: "Code and environment",
     property: "pull",
   },
