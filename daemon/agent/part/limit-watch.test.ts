@@ -74,6 +74,17 @@ it.each<[string, string, Partial<JobSpec>, number, boolean]>([
   expect(warn).toHaveBeenCalledTimes(fails ? 0 : 1);
 });
 
+it("warns of an OOM kill beside a stopped server, whose job may only be preempted", async () => {
+  const { watch, warn } = await outOfMemory();
+  watch.look();
+  const stopped = { command: "worker", code: 143, endedBy: "stopped", reason: null };
+  await watch.report([
+    stopped,
+    { command: "subprocess", code: 137, endedBy: "itself", reason: "out of memory" },
+  ]);
+  expect(warn).toHaveBeenCalledOnce();
+});
+
 it("does not repeat the reason of a failure", async () => {
   const { watch, warn } = await outOfMemory();
   watch.look();

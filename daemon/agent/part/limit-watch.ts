@@ -9,6 +9,7 @@ import type { PartContext } from "./part-context.ts";
 const LOOK_EVERY_MS = 2_000;
 /** As after SIGKILL. */
 const OOM_EXIT_CODE = 137;
+const OOM_VICTIM = "subprocess";
 
 /** Notices when a part reaches its limit of memory or processes. A program that loses a worker may hang, or succeed. */
 export class LimitWatch {
@@ -59,13 +60,17 @@ export class LimitWatch {
     );
     if (limit === undefined || isAllowed || !hasSucceeded) return exits;
     const reason = `${limit}; give more --memory, or --set resources.allowOomKills=true if the program survives this`;
-    return [...exits, { command: "subprocess", code: OOM_EXIT_CODE, endedBy: "itself", reason }];
+    return [...exits, { command: OOM_VICTIM, code: OOM_EXIT_CODE, endedBy: "itself", reason }];
   }
 
   /** Warns of the limits, except one that is the reason of a failure among these exits. */
   async report(exits: readonly ReportedExit[]): Promise<void> {
-    const isTold = (limit: string): boolean =>
-      exits.some(({ endedBy, reason }) => endedBy === "itself" && reason?.startsWith(limit));
+    // The failure that is added to a stopped server counts only if the job would succeed.
+    const wasStopped = exits.some(({ endedBy }) => endedBy !== "itself");
+    const failures = exits.filter(
+      ({ command, endedBy }) => endedBy === "itself" && !(wasStopped && command === OOM_VICTIM),
+    );
+    const isTold = (limit: string): boolean => failures.some(({ reason }) => reason?.startsWith(limit));
     const limits = [...this.#reached].filter((limit) => !isTold(limit)).join("; ");
     if (limits === "" || limits === this.#reported) return;
     const text = `${limits}. The job may lack the work of a process, so check its results`;
