@@ -283,37 +283,12 @@ it("follows no link of one job with the files of another", async () => {
 });
 
 it("warns if tasks wrote different files to one path, and takes the newest", async () => {
-  sh(`mkdir n3; for node in n1 n2; do mkdir $node/out; echo $node >"$node/out/all scores.json"; done
+  sh(`mkdir n3; for node in n1 n2; do mkdir $node/out; echo $node >"$node/out/all scores.csv"; done
     touch -d 2020-01-01 n2/out/* n3/other`);
   await Promise.all([serve("n1"), serve("n2"), serve("n3")]);
   expect(await bringTasks(["n1"], ["n2"], ["n3"])).toEqual({ kind: "prepared" });
   expect(sh("cat code/out/* code/other")).toBe("n1\n");
-  expect(warn.mock.calls).toEqual([[expect.stringMatching(/out\/all scores\.json.*job files get 2/)]]);
-});
-
-it("gives the lines that tasks appended to one file, as a shared disk has them", async () => {
-  sh(`mkdir -p disk n3; echo old >disk/rows.jsonl; for node in n1 n2 n3; do cp disk/* $node; done
-    task() (cd $1; [ -f all.csv ] || echo task,loss >all.csv; echo "1$2,0.5" >>all.csv; echo $(($2 / 3)) >>rows.jsonl
-      chmod 640 all.csv; touch -d @$2 *)
-    task n3 1; task n1 2; task n2 3; for number in 1 2 3; do task disk $number; done`);
-  await Promise.all([serve("n1"), serve("n2"), serve("n3")]);
-  expect(await bringTasks(["n1"], ["n2"], ["n3"])).toEqual({ kind: "prepared" });
-  const show = "cat all.csv rows.jsonl; stat -c '%a %Y' all.csv";
-  expect(sh(`cd code; ${show}`)).toBe(sh(`cd disk; ${show}`));
-  expect(warn.mock.calls).toEqual([[expect.stringContaining("their lines joined")]]);
-});
-
-it.each([
-  ["has half a line", "printf half"],
-  ["is large", "seq 2000000"],
-])("takes the newest table, with a warning, if a version %s", async (_, write) => {
-  sh(
-    `mkdir n3; echo 1 >n1/all.csv; echo 2 >n2/all.csv; ${write} >n3/all.csv; touch -d @5 n1/all.csv n3/all.csv`,
-  );
-  await Promise.all([serve("n1"), serve("n2"), serve("n3")]);
-  await bringTasks(["n1"], ["n2"], ["n3"]);
-  expect(sh("cat code/all.csv")).toBe("2\n");
-  expect(warn.mock.calls).toEqual([[expect.stringContaining("only the newest")]]);
+  expect(warn.mock.calls).toEqual([[expect.stringMatching(/out\/all scores\.csv.*job files get 2/)]]);
 });
 
 it("does not warn of equal files, bytecode, or lists of changes", async () => {

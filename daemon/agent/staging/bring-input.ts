@@ -91,8 +91,7 @@ export async function bringInput(mesh: Mesh, wanted: WantedInput, signal: AbortS
         await chown(join(draft, name), owner.uid, owner.gid);
     const fault = await runScript(OVERLAY, [draft, folder], user, signal);
     if (fault !== null) throw new Error(fault);
-    const warnings = [merged.warning, merged.joinWarning].filter((one) => one !== null);
-    if (warnings.length > 0) await wanted.warn(warnings.join("; "));
+    if (merged.warning !== null) await wanted.warn(merged.warning);
     return READY;
   } catch (error) {
     if (error instanceof ConflictingInputs) return { kind: "refused", reason: error.message, isFinal: true };

@@ -1,6 +1,6 @@
 // Makes one tree of the files that several jobs have left. All of it is in a folder that only the daemon can enter.
 import type { PathLike } from "node:fs";
-import { lchown, mkdir, open, readFile, rename, stat, unlink, utimes, writeFile } from "node:fs/promises";
+import { lchown, mkdir, open, readFile, rename, unlink } from "node:fs/promises";
 import ignore from "ignore";
 import { trimPath } from "../../../model/data/project-data.ts";
 import { contains, type IndexSet } from "../../../model/index-set.ts";
@@ -18,7 +18,6 @@ import {
   ConflictingInputs,
   withLabel,
 } from "../../artifacts/results/choose-among-nodes.ts";
-import { AppendedRows } from "./appended-rows.ts";
 
 const PIECE_BYTES = 1_048_576;
 const SAVES_MAX = 32;
@@ -54,8 +53,6 @@ export class MergedInputs {
   readonly removed = new Set<string>();
   /** The first difference from the files that the jobs have left; null for none. */
   warning: string | null = null;
-  /** Names the first file whose versions were joined; null for none. */
-  joinWarning: string | null = null;
   hasChanges = false;
   #hasLoss = false;
   readonly #options: Options;
@@ -68,7 +65,6 @@ export class MergedInputs {
   readonly #written = new Map<string, Version[]>();
   readonly #changes = new Set<string>();
   readonly #edited = new Set<string>();
-  #rows = new AppendedRows();
 
   constructor(options: Options) {
     this.#options = options;
@@ -107,7 +103,7 @@ export class MergedInputs {
       for (const version of versions) {
         const firstItem = (version.part.index ?? version.part.job - memberId(job, 0)) * batch;
         const name = isNumbered ? withLabel(path, String(firstItem).padStart(6, "0")) : path;
-        await this.#place(name, await this.#withAllRows(job, version), missed);
+        await this.#place(name, version, missed);
       }
       // An earlier file of that name would pass for the map's output.
       if (isNumbered && !this.#settled.has(path)) this.#changes.add(`f./${path}`).add(`l./${path}`);
@@ -122,7 +118,6 @@ export class MergedInputs {
     }
     for (const path of this.#edited) this.#settled.add(path);
     for (const ofInput of [this.#written, this.#changes, this.#edited]) ofInput.clear();
-    this.#rows = new AppendedRows();
   }
 
   /** The newest files that are named like saves, the oldest first. */
@@ -170,7 +165,7 @@ export class MergedInputs {
     }
   }
 
-  /** Each task of a map has outputs of its own. Other tasks append to one file or overwrite it, as on a disk. */
+  /** Each task of a map has outputs of its own. Other tasks overwrite each other, as on a disk. */
   async #addVersion({ batch }: JobInput, version: Version): Promise<void> {
     const { path } = version;
     const versions = this.#written.get(path) ?? [];
@@ -178,24 +173,10 @@ export class MergedInputs {
     const [other] = versions;
     if (other === undefined || (batch !== undefined && !BYTECODE.test(path)))
       return void versions.push(version);
-    if (!(await this.#rows.add(other, version))) await this.#warnIfDifferent(path, other, version);
+    await this.#warnIfDifferent(path, other, version);
     const isNewer = version.changedAtMs >= other.changedAtMs;
     if (isNewer) versions[0] = version;
     await unlink(isNewer ? other.onDisk : version.onDisk);
-  }
-
-  /** Replaces the file, which may have other hard links. */
-  async #withAllRows(job: number, newest: Version): Promise<Version> {
-    const { path, onDisk } = newest;
-    const rows = this.#rows.join(path);
-    if (rows === null) return newest;
-    const { mode, uid, gid, atime, mtime } = await stat(onDisk);
-    await unlink(onDisk);
-    await writeFile(onDisk, rows, { mode });
-    await lchown(onDisk, uid, gid);
-    await utimes(onDisk, atime, mtime);
-    this.joinWarning ??= `the tasks of ${job} each wrote files such as ${shownPath(path)}, and this job has their lines joined, as if they had appended. If they did not, give each task's files their own names`;
-    return { ...newest, size: rows.reduce((sum, { length }) => sum + length, 0) };
   }
 
   async #warnIfDifferent(path: string, one: Version, other: Version): Promise<void> {

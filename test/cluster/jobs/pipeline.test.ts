@@ -43,16 +43,6 @@ it("a chain continues a training in one checkpoint directory, with the user's ed
   expect(await mesh.log(score)).toBe("step-11.pt\n10");
 });
 
-it("a job after an array gets the rows that all its tasks appended to an uploaded table", async () => {
-  const start = async (...words) =>
-    Number((await gpumesh("run", "-d", "--slots", 1, "--upload", ...words)).stdout);
-  writeFileSync(join(project, "all.csv"), "task\n");
-  const array = await start("--array", "1-3", "--", "echo $GPUMESH_ARRAY_INDEX >>all.csv");
-  const summary = await start("--after", array, "--", "sort all.csv");
-  await mesh.succeeded(summary);
-  expect(await mesh.log(summary)).toBe("1\n2\n3\ntask\n");
-});
-
 it("a map gets its items as the earlier job left them, and keeps the user's edits and deletions", async () => {
   for (const name of ["a.item", "b.item", "notes"]) {
     writeFileSync(join(project, name), "raw\n");
