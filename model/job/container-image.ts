@@ -8,7 +8,7 @@ export interface ContainerImage {
   readonly pull?: "always";
   /** Like `pull`, but a node keeps an image that no registry has, such as a local build. The default if `isLatest`. */
   readonly checksTag?: true;
-  /** A node with another image of this name than the job's does not run it. The default. */
+  /** The job fails at its first start if a node has another image of this name than the job's. The default. */
   readonly needsOneImage?: true;
   /** Size of /dev/shm; absent for each node's default. */
   readonly shmBytes?: number;

@@ -1,7 +1,6 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import { jobId, type JobId } from "../../model/ids.ts";
 import type { ResolvedImage } from "../../model/job/resolved-image.ts";
-import { BACKOFF, INTERRUPTIONS_MAX } from "../interruption.ts";
 import { TestCluster, testSpec } from "../testing/cluster.fixture.ts";
 
 const container = { image: "train" };
@@ -65,22 +64,16 @@ describe("with another local build on each node", () => {
     expect(prepare(jobId(array + 2), older).state).toMatchObject(failure);
   });
 
-  it("a job that restarts waits for a node with its image, and suspects none", () => {
+  it("a job that restarts goes on, with a warning", () => {
     const job = cluster.submit(strict);
     cluster.place(job, "n1");
     cluster.must(cluster.report(job, "n1", { kind: "prepared", image: newer }));
     cluster.start(job);
     cluster.must(cluster.report(job, "n1", { kind: "stopped", exits: [] }));
-    for (let tries = 0; tries <= INTERRUPTIONS_MAX; tries++) {
-      expect(prepare(job, older).state).toMatchObject({ outcome: { kind: "retry", node: "n0" } });
-      cluster.stop(job);
-      cluster.skip(BACKOFF.maxMs);
-    }
-    expect(cluster.job(job)).toMatchObject({ state: { kind: "queued" }, refusals: 0, failures: 0 });
-    cluster.run(job, "n1");
-    cluster.exit(job, "n1");
-    cluster.stop(job);
-    expect(cluster.node("n0").suspicions).toBeUndefined();
+    expect(prepare(job, older)).toMatchObject({
+      state: { kind: "starting" },
+      imageWarning: expect.stringContaining("on n0 differs"),
+    });
   });
 });
 

@@ -2,12 +2,11 @@
  * Only nodes can resolve a tag: they have the images, the credentials and the route to the registry. So each reports
  * its image when it is prepared, and the first prepared gang pins one for its job, and for its array or sweep.
  */
-import type { NodeId } from "../../model/ids.ts";
 import type { JobArray } from "../../model/job/job-array.ts";
-import type { JobRecord, Outcome, Part } from "../../model/job/job.ts";
+import type { JobRecord, Part } from "../../model/job/job.ts";
 import { isSameImage, type ResolvedImage } from "../../model/job/resolved-image.ts";
 import { terminating, type ActiveState } from "../finish.ts";
-import { afterOutage, INFRASTRUCTURE_EXIT_CODE } from "../interruption.ts";
+import { INFRASTRUCTURE_EXIT_CODE } from "../interruption.ts";
 import type { StateView } from "../state-view.ts";
 import type { State } from "../state.ts";
 
@@ -29,7 +28,7 @@ export function unpinImage(state: State, job: JobRecord): JobRecord {
 
 /**
  * Pins the image once all parts have reported theirs. If some have another one, the gang is prepared again. If they
- * cannot pull it, the attempt ends, unless the job accepts their images.
+ * cannot pull it, a new job fails unless it accepts their images, and any other gets a warning.
  */
 export function pinImage(
   state: State,
@@ -60,15 +59,17 @@ export function pinImage(
   const { refreshImage: _, ...unrefreshed } = job;
   const hasLocalBuild = others.some((part) => part.image?.digest === undefined);
   const pinned = { ...(hasLocalBuild ? unrefreshed : job), image, state: current };
-  if (others[0] !== undefined) {
+  if (others.length > 0) {
     const difference = describeDifference(image, others);
     if (image.digest !== undefined && attempt.image === undefined)
       return { ...pinned, state: prepareAgain(`${difference}, so all nodes now use ${image.digest}`) };
-    if (job.spec.container?.needsOneImage) {
-      const outcome = afterOtherImage(job, others[0].node, difference);
-      return { ...pinned, state: terminating(current, attempt, { ...outcome, blame: "image" }) };
-    }
     const imageWarning = `${difference}, which cannot be pulled; push the image to a registry, and ${PULL_ALWAYS}`;
+    // A job that has run goes on, because no node with its image may ever be free again.
+    if (job.spec.container?.needsOneImage && job.history.every(({ startedAt }) => startedAt === null)) {
+      const reason = `${imageWarning}. To run each node's own build, give --pull missing`;
+      const outcome = { kind: "fail", exitCode: INFRASTRUCTURE_EXIT_CODE, reason, blame: "image" } as const;
+      return { ...pinned, state: terminating(current, attempt, outcome) };
+    }
     updateGroup(state, job, { imageWarning });
     return { ...pinned, imageWarning };
   }
@@ -81,18 +82,6 @@ export function pinImage(
   const imageWarning = `${describeDifference(image, overridden)}, which is used instead and may be stale; for the registry's current image, ${PULL_ALWAYS}`;
   if (group?.imageWarning === undefined) updateGroup(state, job, { imageWarning });
   return { imageWarning, ...pinned };
-}
-
-/** A new job fails, because the image that came first may be the stale one. One that has run waits for a node with its image. */
-function afterOtherImage(job: JobRecord, node: NodeId, difference: string): Outcome {
-  const what = `${difference}, which cannot be pulled`;
-  if (job.history.some(({ startedAt }) => startedAt !== null)) {
-    const reason = `${what}; copy the job's image there with docker save and docker load`;
-    const outcome = afterOutage(job, "registry", node, reason);
-    return outcome.kind === "retry" ? { ...outcome, node } : outcome;
-  }
-  const reason = `${what}; push the right build to a registry, and ${PULL_ALWAYS}. To run each node's own build, give --pull missing`;
-  return { kind: "fail", exitCode: INFRASTRUCTURE_EXIT_CODE, reason };
 }
 
 function describeDifference({ name }: ResolvedImage, parts: readonly Part[]): string {
