@@ -181,7 +181,7 @@ export class MergedInputs {
 
   async #warnIfDifferent(path: string, one: Version, other: Version): Promise<void> {
     if (this.warning === null && !BYTECODE.test(path) && !(await isEqual(one, other)))
-      this.warning = `jobs ${one.part.job} and ${other.part.job} wrote different versions of ${shownPath(path)}, and this job has only the newest. Give each job's files their own names, or fetch one version: gpumesh job files get ${one.part.job}`;
+      this.warning = `jobs ${one.part.job} and ${other.part.job} wrote different versions of ${shownPath(path)}, and this job has only the newest, without lines that the others appended. Give each job's files their own names, or fetch one version: gpumesh job files get ${one.part.job}`;
   }
 
   /** The version of a later job that had not got the files of the present input. One warning is enough. */
