@@ -673,7 +673,7 @@ class Mesh:
             return {"pythonEnvironment": {"kind": kind, "prefix": sys.prefix}}
         lines = [line for one in plain for line in _list_command_lines(one) or ["python3"]]
         commands = [call for line in lines for _, call in _split_commands(line) if not _is_basic(call[0])]
-        if not is_required or not commands:
+        if not is_required or not commands or (kind == "venv" and _has_only_this_client()):
             return {}
         lack = f"the job cannot use {sys.prefix}, which its nodes may lack"
         cure = "give setup or image, or require_environment=False to run without it"
@@ -1328,6 +1328,13 @@ def _is_copied(program, words, nth):
         return False
     later = re.sub(r"(?:^|\0)(?:\d\0)?(?:<|&?>+)\0.*", "", "\0".join(words[nth + 1 :]), flags=re.DOTALL)
     return any(word and not word.startswith("-") for word in later.split("\0"))
+
+
+def _has_only_this_client():
+    """Such a venv has nothing for a job."""
+    own = {"gpumesh-client", "pip", "setuptools", "wheel"}
+    installed = importlib.import_module("importlib.metadata").distributions()
+    return all(str(one.metadata["Name"]).replace("_", "-") in own for one in installed)
 
 
 def _may_use_environment(commands, prefix):
