@@ -1332,9 +1332,8 @@ def _is_copied(program, words, nth):
 
 def _has_only_this_client():
     """Such a venv has nothing for a job."""
-    own = {"gpumesh-client", "pip", "setuptools", "wheel"}
-    installed = importlib.import_module("importlib.metadata").distributions()
-    return all(str(one.metadata["Name"]).replace("_", "-") in own for one in installed)
+    own = r"(?:gpumesh|gpumesh_client|pip|setuptools|wheel|pkg_resources|_?distutils\w*|_virtualenv|__pycache__)(?:[-.].*)?"
+    return all(re.fullmatch(own, one.name) for one in Path(sys.prefix).glob("lib*/python*/site-packages/*"))
 
 
 def _may_use_environment(commands, prefix):
