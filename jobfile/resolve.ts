@@ -219,7 +219,7 @@ function containerOf(image: string, { pull, entrypoint, containerSettings }: Job
     shmBytes: given(shmSize, (size) => valueOf(sizeBytes, size)),
     pull: pull === "always" ? pull : undefined,
     checksTag: (pull === undefined && isLatest(image)) || undefined,
-    needsOneImage: pull !== "missing" || undefined,
+    allowsOwnBuilds: pull === "missing" || undefined,
     entrypoint: entrypoint || undefined,
     login: credentials && { username, password: { kept: secret } },
   });

@@ -35,7 +35,6 @@ it("keeps the password of an image's registry out of the job too", () => {
   expect(resolve(job).container).toEqual({
     image: "i",
     checksTag: true,
-    needsOneImage: true,
     login: { username: "ann", password: { kept: "REGISTRY_PASSWORD" } },
   });
   expect(parsed(JSON.stringify(job)).job).toEqual(job);

@@ -223,7 +223,7 @@ function containerSettingsWith<Credentials extends z.ZodType>(credentials: Crede
       .optional(),
     pull: pullPolicy
       .describe(
-        "When nodes pull the image: if it is missing, or always. Default: missing, but nodes check the registry for the tag latest or no tag, and must all have the same image.",
+        "When nodes pull the image: if it is missing, or always. Default: missing, but nodes check the registry for the tag latest or no tag, and a gang's nodes must have the same build.",
       )
       .optional(),
     entrypoint: z

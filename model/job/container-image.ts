@@ -8,8 +8,8 @@ export interface ContainerImage {
   readonly pull?: "always";
   /** Like `pull`, but a node keeps an image that no registry has, such as a local build. The default if `isLatest`. */
   readonly checksTag?: true;
-  /** The job fails at its first start if a node has another image of this name than the job's. The default. */
-  readonly needsOneImage?: true;
+  /** The nodes of a gang may have different local builds. */
+  readonly allowsOwnBuilds?: true;
   /** Size of /dev/shm; absent for each node's default. */
   readonly shmBytes?: number;
   /** Commands get the environment that the image's entry point sets up. */

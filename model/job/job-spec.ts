@@ -148,7 +148,7 @@ const container: z.ZodType<ContainerImage> = z.object({
   image: text,
   pull: z.literal("always").exactOptional(),
   checksTag: z.literal(true).exactOptional(),
-  needsOneImage: z.literal(true).exactOptional(),
+  allowsOwnBuilds: z.literal(true).exactOptional(),
   shmBytes: z.int().min(1).exactOptional(),
   entrypoint: z.literal(true).exactOptional(),
   login: z.object({ username: text, password: secretValue }).exactOptional(),

@@ -3,6 +3,7 @@ import { findLauncher } from "../command-line/find-launcher.ts";
 import { isoDuration } from "../text/duration.ts";
 import { formatInstant } from "../text/instant.ts";
 import { hasBashLine } from "./bash-lines.ts";
+import { isLatest } from "./container-image.ts";
 import { describeGpuKind } from "./gpu-kind.ts";
 import type { Dependency, JobSpec } from "./job.ts";
 import { hasInput } from "./job-input.ts";
@@ -51,9 +52,9 @@ const TRANSLATIONS: {
       nameJob(after.find((one) => one.job === job && one.rule === "afterok") ?? { job }),
     ),
   }),
-  container: ({ image, shmBytes, pull, checksTag, needsOneImage, entrypoint }) => ({
+  container: ({ image, shmBytes, pull, checksTag, allowsOwnBuilds, entrypoint }) => ({
     image,
-    pull: pull ?? (checksTag || needsOneImage ? undefined : "missing"),
+    pull: pull ?? (allowsOwnBuilds || (isLatest(image) && !checksTag) ? "missing" : undefined),
     entrypoint,
     containerSettings: given(shmBytes, (bytes) => ({ shmSize: `${bytes}b` })),
   }),

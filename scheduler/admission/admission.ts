@@ -173,12 +173,12 @@ export class Admission {
     );
   }
 
-  /** A node of the last release would go on after a failed step, use /bin/sh or its own image, so one job would run in two ways. */
+  /** A node of the last release would go on after a failed step, and use /bin/sh, so one job would run in two ways. It always allows own builds. */
   #withKnownChecks(asked: JobSpec): JobSpec {
     if (this.#view.mesh === null || !isFrozen(this.#view.mesh)) return asked;
     const { failFast: _, detectBash: __, ...spec } = asked;
     if (spec.container === undefined) return spec;
-    const { needsOneImage: _one, ...container } = spec.container;
+    const { allowsOwnBuilds: _own, ...container } = spec.container;
     return { ...spec, container };
   }
 

@@ -48,24 +48,23 @@ it("warns if the registry's image is used instead of a local build that had look
 
 describe("with another local build on each node", () => {
   const [older, newer] = [1, 2].map((nth) => ({ name: "train", id: `id-${nth}`, createdAt: nth }));
-  const strict = { container: { ...container, needsOneImage: true } };
-  const failure = {
-    outcome: { kind: "fail", reason: expect.stringMatching(/on n0 differs.*--pull missing/) },
-  };
 
   it("a gang fails before its ranks start", () => {
-    expect(prepare(cluster.submit({ ...strict, nodeCount: 2 }), older, newer).state).toMatchObject(failure);
+    expect(prepare(cluster.submit({ container, nodeCount: 2 }), older, newer).state).toMatchObject({
+      outcome: { kind: "fail", reason: expect.stringMatching(/on n0 differs.*--pull missing/) },
+    });
   });
 
-  it("a task fails that would not run the image of its array", () => {
-    const array = cluster.submitArray(2, null, strict);
-    cluster.place(jobId(array + 1), "n1");
-    cluster.must(cluster.report(jobId(array + 1), "n1", { kind: "prepared", image: newer }));
-    expect(prepare(jobId(array + 2), older).state).toMatchObject(failure);
+  it("a gang that allows that starts, with a warning", () => {
+    const job = cluster.submit({ container: { ...container, allowsOwnBuilds: true }, nodeCount: 2 });
+    expect(prepare(job, older, newer)).toMatchObject({
+      state: { kind: "starting" },
+      imageWarning: expect.stringContaining("on n0 differs"),
+    });
   });
 
   it("a job that restarts goes on, with a warning", () => {
-    const job = cluster.submit(strict);
+    const job = cluster.submit({ container });
     cluster.place(job, "n1");
     cluster.must(cluster.report(job, "n1", { kind: "prepared", image: newer }));
     cluster.start(job);

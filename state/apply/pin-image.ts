@@ -28,7 +28,7 @@ export function unpinImage(state: State, job: JobRecord): JobRecord {
 
 /**
  * Pins the image once all parts have reported theirs. If some have another one, the gang is prepared again. If they
- * cannot pull it, a new job fails unless it accepts their images, and any other gets a warning.
+ * cannot pull it, the gang that chooses the image fails, and a later one gets a warning.
  */
 export function pinImage(
   state: State,
@@ -52,6 +52,11 @@ export function pinImage(
       const reason = `image ${image.name} differs between the nodes, so they now ask its registry`;
       return { ...job, refreshImage: true, state: prepareAgain(reason) };
     }
+    if (others.length > 0 && image.digest === undefined && !job.spec.container?.allowsOwnBuilds) {
+      const reason = `${describeDifference(image, others)}, and no registry has it; push the right build to one, or give --pull missing to run each node's own`;
+      const outcome = { kind: "fail", exitCode: INFRASTRUCTURE_EXIT_CODE, reason, blame: "image" } as const;
+      return { ...job, state: terminating(current, attempt, outcome) };
+    }
     updateGroup(state, job, { images: [...(group?.images ?? []), image] });
   }
 
@@ -64,12 +69,6 @@ export function pinImage(
     if (image.digest !== undefined && attempt.image === undefined)
       return { ...pinned, state: prepareAgain(`${difference}, so all nodes now use ${image.digest}`) };
     const imageWarning = `${difference}, which cannot be pulled; push the image to a registry, and ${PULL_ALWAYS}`;
-    // A job that has run goes on, because no node with its image may ever be free again.
-    if (job.spec.container?.needsOneImage && job.history.every(({ startedAt }) => startedAt === null)) {
-      const reason = `${imageWarning}. To run each node's own build, give --pull missing`;
-      const outcome = { kind: "fail", exitCode: INFRASTRUCTURE_EXIT_CODE, reason, blame: "image" } as const;
-      return { ...pinned, state: terminating(current, attempt, outcome) };
-    }
     updateGroup(state, job, { imageWarning });
     return { ...pinned, imageWarning };
   }
