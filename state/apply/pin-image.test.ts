@@ -47,7 +47,8 @@ it("warns if the registry's image is used instead of a local build that had look
 });
 
 describe("with another local build on each node", () => {
-  const [older, newer] = [1, 2].map((nth) => ({ name: "train", id: `id-${nth}`, createdAt: nth }));
+  const older = { name: "train", id: "id-1", createdAt: 1 };
+  const newer = { name: "train", id: "id-2", createdAt: 2 };
 
   it("a gang fails before its ranks start", () => {
     expect(prepare(cluster.submit({ container, nodeCount: 2 }), older, newer).state).toMatchObject({

@@ -77,7 +77,7 @@ it.each<[string, string, Partial<JobSpec>, number, boolean]>([
 it("warns of an OOM kill beside a stopped server, whose job may only be preempted", async () => {
   const { watch, warn } = await outOfMemory();
   watch.look();
-  const stopped = { command: "worker", code: 143, endedBy: "stopped", reason: null };
+  const stopped = { command: "worker", code: 143, endedBy: "stopped", reason: null } as const;
   await watch.report([
     stopped,
     { command: "subprocess", code: 137, endedBy: "itself", reason: "out of memory" },
