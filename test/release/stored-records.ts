@@ -38,7 +38,10 @@ export async function storeRecords(user: Mesh): Promise<(reader: Mesh) => Promis
       jobs: jobs.map((job) => ({ ...job, reason: "" })),
       logs: await Promise.all(single.map(({ id }) => readLog(reader, id))),
       sweep: await reader.sweep(created.jobId),
-      quotas: await reader.quotas(),
+      // The client of 0.1.0 adds a key such as `_gpus` for each optional field.
+      quotas: (await reader.quotas()).map((quota) =>
+        Object.fromEntries(Object.entries(quota).filter(([key]) => !key.startsWith("_"))),
+      ),
       secrets: await reader.secrets(),
       pools: (await reader.pools()).map((pool) => ({ ...pool, ready: 0 })),
     };

@@ -66,7 +66,7 @@ it("gives each node its own files beside the directory after a node has died, ov
     `if [ -e out/model ]; then echo $GPUMESH_NODE_INDEX: $(cat own env/config) $(ls env); exit; fi
      echo of-$GPUMESH_NODE_INDEX >own; echo mine >env/config; rm env/old
      [ $GPUMESH_NODE_INDEX = 1 ] || echo 1 >out/model; await end`,
-    { nodeCount: 2, setup: "mkdir env && touch env/config env/old env/lib" },
+    { nodeCount: 2, shared: false, setup: "mkdir env && touch env/config env/old env/lib" },
   );
   await untilBytes(id, 2 * 10 + 2);
   const [, second] = await gangOf(id);
