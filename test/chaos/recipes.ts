@@ -15,7 +15,9 @@ export const RANK = "sh /chaos/truth/rank.sh";
 export const TASKS = 3;
 
 const IN_CONTAINER = {
+  // Each host has imported its own.
   image: "small",
+  pull: "missing",
   slotsPerNode: 1,
   nodeLabels: { docker: "true" },
   inputDirectories: [{ id: "TRUTH", path: "/chaos/truth" }],
