@@ -102,15 +102,19 @@ it("a gang keeps its fresh builds in the containerd image store, where they look
     environment: (node) => ({ DOCKER_HOST: socketOf(node + 2) }),
   });
   onTestFinished(() => other.stop());
-  const id = await other.submit({ image: name, nodeCount: 2, command: "echo $VERSION" });
+  const id = await other.submit({ image: name, pull: "missing", nodeCount: 2, command: "echo $VERSION" });
   await other.succeeded(id);
   expect([await other.log(id), await tagged()]).toEqual(["new\n", before]);
 });
 
-it("local images that differ get a warning", async () => {
+it("local images that differ fail a gang, or with pull: missing get a warning", async () => {
   await build(1, "local", "old");
   await build(2, "local", "new");
-  const job = await run("local", { nodeCount: 2 });
+  expect(await run("local", { nodeCount: 2 })).toMatchObject({
+    state: "failed",
+    reason: expect.stringContaining("give --pull missing"),
+  });
+  const job = await run("local", { nodeCount: 2, pull: "missing" });
   expect(job.state).toBe("succeeded");
   expect(describeJob(job)).toContain("image local on n1 differs");
 });
