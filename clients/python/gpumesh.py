@@ -1333,7 +1333,8 @@ def _is_copied(program, words, nth):
 def _has_only_this_client():
     """Such a venv has nothing for a job."""
     own = r"(?:gpumesh|gpumesh_client|pip|setuptools|wheel|pkg_resources|_?distutils\w*|_virtualenv|__pycache__)(?:[-.].*)?"
-    return all(re.fullmatch(own, one.name) for one in Path(sys.prefix).glob("lib*/python*/site-packages/*"))
+    names = [one.name for one in Path(sys.prefix).glob("lib*/python*/site-packages/*")]
+    return "gpumesh" in names and all(re.fullmatch(own, name) for name in names)
 
 
 def _may_use_environment(commands, prefix):
