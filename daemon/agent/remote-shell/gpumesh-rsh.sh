@@ -36,7 +36,8 @@ main() {
     code=$?
     kill -0 "$!" 2>/dev/null
   do :; done
-  rm -f "$base".*
+  # BusyBox's rm -f complains of a file that the daemon removes at the same moment.
+  rm -f "$base".* 2>/dev/null
   return "$code"
 }
 
