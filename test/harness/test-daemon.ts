@@ -1,4 +1,4 @@
-import { spawn, type ChildProcess } from "node:child_process";
+import { execFileSync, spawn, type ChildProcess } from "node:child_process";
 import { closeSync, existsSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -62,6 +62,12 @@ export class TestDaemon {
       stream?.on("data", (chunk: Buffer) => (output += chunk.toString()));
     const code = await new Promise<number | null>((done) => child.once("close", done));
     return { code, output };
+  }
+
+  /** Moves its data folder to a tmpfs of this size, before its first start. Needs root. */
+  moveToOwnDisk(size: string): void {
+    const script = `cp -a "$1" "$1.copy"; mount -t tmpfs -o size=${size} none "$1"; cp -a "$1.copy/." "$1"`;
+    execFileSync("sh", ["-ec", script, "sh", this.folder]);
   }
 
   /** Changes settings in its data folder, for its next start. */

@@ -1,5 +1,5 @@
 // Needs: root
-import { execFile, execFileSync, spawnSync } from "node:child_process";
+import { execFile, spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { mkdirSync, rmSync, statfsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -12,7 +12,6 @@ const MIB = 2 ** 20;
 const DISK_MIB = 400;
 const SAVE_MIB = 40;
 const CODE_MIB = 20;
-const MOVE_TO_SMALL_DISK = `cp -a "$1" "$1.copy"; mount -t tmpfs -o size=${DISK_MIB}m none "$1"; cp -a "$1.copy/." "$1"`;
 
 /** n1 votes and holds the uploads. The spot nodes n2 and n3 run the jobs, and n2 has a small disk. */
 let mesh: TestMesh;
@@ -23,8 +22,8 @@ beforeAll(async () => {
     slots: 4,
     pool: (number) => (number === 1 ? "voters" : "default"),
     spot: (number) => number > 1,
-    beforeStart: ({ name, folder }) => {
-      if (name === "n2") execFileSync("sh", ["-ec", MOVE_TO_SMALL_DISK, "sh", folder]);
+    beforeStart: (daemon) => {
+      if (daemon.name === "n2") daemon.moveToOwnDisk(`${DISK_MIB}m`);
     },
   });
 });

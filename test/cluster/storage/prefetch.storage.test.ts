@@ -1,5 +1,5 @@
 // Needs: root
-import { execFile, execFileSync, spawnSync } from "node:child_process";
+import { execFile, spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import {
   appendFileSync,
@@ -31,7 +31,7 @@ beforeAll(async () => {
     pool: (number) => (number <= 3 ? "voters" : "default"),
     spot: (number) => number > 3,
     beforeStart: (daemon) => {
-      if (daemon.name === "n4") moveToSmallDisk(daemon.folder);
+      if (daemon.name === "n4") daemon.moveToOwnDisk(`${DISK_MB}m`);
       if (["n4", "n5"].includes(daemon.name)) daemon.configure({ transferLimit: LIMIT_MB_PER_S });
     },
   });
@@ -43,11 +43,6 @@ afterAll(async () => {
   spawnSync("umount", ["--lazy", mesh.daemon("n4").folder]);
   await mesh.stop();
 });
-
-function moveToSmallDisk(folder: string): void {
-  const script = `set -e; cp -a "$1" "$1.copy"; mount -t tmpfs -o size=${DISK_MB}m none "$1"; cp -a "$1.copy/." "$1"`;
-  execFileSync("/bin/sh", ["-c", script, "sh", folder]);
-}
 
 async function gpumesh(...words: readonly string[]): Promise<string> {
   const { stdout } = await promisify(execFile)(process.execPath, [

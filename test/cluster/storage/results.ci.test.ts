@@ -1,3 +1,4 @@
+// Needs: root
 import { execFile, execFileSync } from "node:child_process";
 import { readFileSync, readlinkSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -8,7 +9,8 @@ import { cliProgram } from "../../../package/programs.fixture.ts";
 
 let mesh: TestMesh;
 beforeAll(async () => {
-  mesh = await TestMesh.start({ daemons: 3, slots: 2 });
+  // A nearly full disk takes no second copies, and this machine's may be one.
+  mesh = await TestMesh.start({ daemons: 3, slots: 2, beforeStart: (daemon) => daemon.moveToOwnDisk("2g") });
   process.env["GPUMESH_CONTEXT"] = mesh.contextDir;
 });
 afterAll(() => mesh?.stop());
