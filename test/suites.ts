@@ -18,7 +18,6 @@ const LAUNCHERS = "test/cluster/**/*.{mpi,torch}.test.ts";
 const STOPS_SAMPLE = "test/stops/**/sample.ci.test.ts";
 /** The files that call `borrowMesh`. */
 const SHARED_MESH = [
-  "test/cluster/jobs/advice.ci.test.ts",
   "test/cluster/jobs/bad-commands.test.ts",
   "test/cluster/jobs/checkout.ci.test.ts",
   "test/cluster/jobs/component-commands.ci.test.ts",

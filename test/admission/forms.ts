@@ -14,7 +14,7 @@ export interface Form {
   readonly python?: string;
 }
 
-/** No job file gives these. test/cluster/jobs/ways-to-submit.ci.test.ts compares the uploads. */
+/** No job file gives these. test/cluster/jobs/ways-to-submit.long.test.ts compares the uploads. */
 type Derived =
   PropertyWith<{ shown: "never" }> | "code" | "pythonEnvironment" | "uploadedEnvironment" | "items" | "trial";
 /** A node must read the bucket during the submit. */

@@ -14,9 +14,10 @@ import {
 import type { JobSpec } from "../../../model/job/job.ts";
 import { canRerun, formatRerun } from "../../../model/job/rerun-line.ts";
 import { HANG_MS } from "../../../runtime/testing/hang.ts";
-import { borrowMesh } from "../../harness/shared-mesh.ts";
+import { TestMesh } from "../../harness/test-mesh.ts";
 
-const mesh = await borrowMesh();
+const mesh = await TestMesh.start({ daemons: 3, slots: 2 });
+afterAll(() => mesh.stop());
 
 /** It saves and fails, and succeeds once it finds that save. */
 const TRAINING = `[ ! -f out/w.pt ] || exec echo resumed "$@"
