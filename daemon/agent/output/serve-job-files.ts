@@ -53,8 +53,6 @@ import { SharedLook } from "./shared-look.ts";
 const LIST_EVERY_MS = 500;
 /** A document with so many versions during one wait changes with each step, and is no part of a save. */
 const VERSIONS_OF_STATUS = 3;
-/** As in `model-00002-of-00004.safetensors`. */
-const SHARD = /\d-of-\d[^/]*$/;
 
 export type Writer = Pick<PartRunner, "entry" | "checkpointLocation" | "pids" | "isInterrupted">;
 
@@ -83,16 +81,11 @@ export async function* listJobFiles(
   if (written.inPlace !== "") yield { inPlace: written.inPlace };
   const shared = withInPlace && !writtenOnly ? findInPlaceCheckpoint(writer.entry, written) : null;
   const seen = new Map<string, Set<number>>();
-  const mayBeInSave = ({ path, changedAtMs }: FoundFile): boolean =>
-    !isDocument(path) ||
-    seen.getOrInsertComputed(path, () => new Set()).add(changedAtMs).size < VERSIONS_OF_STATUS;
-  const list = (isInSave: typeof mayBeInSave): AsyncGenerator<FoundFile[], void> =>
-    listVersions(writer, written, shared, isInSave);
-  if (awaitSave && (shared !== null || listPids(writer).length > 0))
-    await awaitQuiet(writer, () => list(mayBeInSave), signal);
-  // A job that writes one such file after another never comes to an end. A shard says that more belong to it.
-  for await (const found of list(awaitSave ? ({ path }) => SHARD.test(path) : mayBeInSave))
-    yield { files: found };
+  const isStatus = ({ path, changedAtMs }: FoundFile): boolean =>
+    seen.getOrInsertComputed(path, () => new Set()).add(changedAtMs).size >= VERSIONS_OF_STATUS;
+  const list = (): AsyncGenerator<FoundFile[], void> => listVersions(writer, written, shared, isStatus);
+  if (awaitSave && (shared !== null || listPids(writer).length > 0)) await awaitQuiet(writer, list, signal);
+  for await (const found of list()) yield { files: found };
 }
 
 /** Waits for a while until no file is being saved. Throws if the job is killed meanwhile. */
@@ -115,15 +108,12 @@ async function findSaving(pages: AsyncIterable<readonly FoundFile[]>): Promise<s
   return null;
 }
 
-/**
- * @param shared the checkpoint directory of a job in place, which other nodes and later attempts write too
- * @param isPartOfSave decides on fresh documents in the checkpoint directory, and on open weights elsewhere
- */
+/** @param shared the checkpoint directory of a job in place, which other nodes and later attempts write too */
 async function* listVersions(
   writer: Writer,
   written: Written,
   shared: InPlaceCheckpoint | null,
-  isPartOfSave: (file: FoundFile) => boolean,
+  isStatus: (document: FoundFile) => boolean,
 ): AsyncGenerator<FoundFile[], void> {
   const beganMs = Date.now();
   const { pids, listWriters } = await lookOf(writer).next();
@@ -142,8 +132,8 @@ async function* listVersions(
         return { ...file, version: formatVersion(file) };
       // More files of a save may follow. Any other file comes in its next whole version.
       const isInSave = isInCheckpoint
-        ? kind === "save" || (isDocument(below) && isPartOfSave(file))
-        : kind === "save" && isOpen && isPartOfSave(file);
+        ? kind === "save" || (isDocument(below) && !isStatus(file))
+        : kind === "save" && isOpen;
       return { ...file, version: isInSave ? SAVING : "" };
     };
     for await (const found of findFiles(folder, written.user, { prefix: `${folder.name}/` }))

@@ -38,6 +38,14 @@ it("run fetches what a failed job has written, and keeps its exit code", async (
   expect(said).toMatch(/exit 3\nweights\nckpt\n$/);
 });
 
+it("a folder whose save outlasts the wait does not come in part", async () => {
+  const said = await transcript(`
+    id=$(gpumesh run -d --upload --slots 1 -- 'mkdir out; echo >out/rank0.pt; exec >out/rank1.pt sleep 600' 2>/dev/null)
+    until gpumesh job files $id | grep -q rank1; do sleep 0.2; done
+    gpumesh job files get $id out; echo "exit $?"; gpumesh job cancel $id`);
+  expect(said).toMatch(/still saving .*rank1\.pt.*\nexit 1\n/s);
+});
+
 it("job submit --wait fetches into a chosen folder, and replaces no file", async () => {
   const said = await transcript(`
     for word in one other; do
