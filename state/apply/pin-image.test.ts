@@ -20,7 +20,7 @@ function prepare(job: JobId, ...images: ResolvedImage[]) {
   return cluster.job(job);
 }
 
-it("a gang with two images asks the registry, then tries the newer one, at no cost", () => {
+it("a gang with two images asks the registry, then tries the newer one, at no cost, and only then fails", () => {
   const job = cluster.submit({ container, nodeCount: 2 });
   expect(prepare(job, old, fresh).state.kind).toBe("terminating");
   cluster.stop(job);
@@ -30,8 +30,7 @@ it("a gang with two images asks the registry, then tries the newer one, at no co
   });
   cluster.stop(job);
   expect(prepare(job, old, fresh)).toMatchObject({
-    state: { kind: "starting", attempt: { image: fresh } },
-    imageWarning: expect.stringContaining("on n0 differs"),
+    state: { attempt: { image: fresh }, outcome: { kind: "fail" } },
     failures: 0,
     interruptions: 0,
   });
@@ -54,6 +53,27 @@ describe("with another local build on each node", () => {
     expect(prepare(cluster.submit({ container, nodeCount: 2 }), older, newer).state).toMatchObject({
       outcome: { kind: "fail", reason: expect.stringMatching(/on n0 differs.*--pull missing/) },
     });
+  });
+
+  it("a later gang of an array fails too, unless its own nodes agree", () => {
+    const array = cluster.submitArray(3, null, { container, nodeCount: 2 });
+    const outcomes = [newer, older, newer].map((second, index) => {
+      const job = jobId(array + 1 + index);
+      const { state } = prepare(job, index === 0 ? newer : older, second);
+      if (state.kind === "starting") cluster.cancel(job);
+      cluster.stop(job);
+      return state.kind;
+    });
+    expect(outcomes).toEqual(["starting", "starting", "terminating"]);
+  });
+
+  it("a gang fails if it was only prepared on other nodes", () => {
+    const job = cluster.submit({ container, nodeCount: 2 });
+    prepare(job, newer, newer);
+    cluster.lose("n1");
+    cluster.stop(job);
+    cluster.register("n1");
+    expect(prepare(job, newer, older).state).toMatchObject({ outcome: { kind: "fail" } });
   });
 
   it("a gang that allows that starts, with a warning", () => {

@@ -3,7 +3,7 @@
  * its image when it is prepared, and the first prepared gang pins one for its job, and for its array or sweep.
  */
 import type { JobArray } from "../../model/job/job-array.ts";
-import type { JobRecord, Part } from "../../model/job/job.ts";
+import { isYetToStart, type JobRecord, type Part } from "../../model/job/job.ts";
 import { isSameImage, type ResolvedImage } from "../../model/job/resolved-image.ts";
 import { terminating, type ActiveState } from "../finish.ts";
 import { INFRASTRUCTURE_EXIT_CODE } from "../interruption.ts";
@@ -28,7 +28,7 @@ export function unpinImage(state: State, job: JobRecord): JobRecord {
 
 /**
  * Pins the image once all parts have reported theirs. If some have another one, the gang is prepared again. If they
- * cannot pull it, the gang that chooses the image fails, and a later one gets a warning.
+ * cannot pull it, a gang that would begin on different builds fails. Any other job gets a warning.
  */
 export function pinImage(
   state: State,
@@ -46,19 +46,19 @@ export function pinImage(
   const known = attempt.image ?? findPinnedImage(state, job);
   const image = known ?? findNewest(reported);
   const others = attempt.parts.filter((part) => part.image && !isSameImage(part.image, image));
-  if (known === undefined) {
-    // A tag can be rolled back, so the newest build need not be the right one.
-    if (others.length > 0 && !job.refreshImage && reported.every(({ digest }) => digest !== undefined)) {
-      const reason = `image ${image.name} differs between the nodes, so they now ask its registry`;
-      return { ...job, refreshImage: true, state: prepareAgain(reason) };
-    }
-    if (others.length > 0 && image.digest === undefined && !job.spec.container?.allowsOwnBuilds) {
-      const reason = `${describeDifference(image, others)}, and no registry has it; push the right build to one, or give --pull missing to run each node's own`;
-      const outcome = { kind: "fail", exitCode: INFRASTRUCTURE_EXIT_CODE, reason, blame: "image" } as const;
-      return { ...job, state: terminating(current, attempt, outcome) };
-    }
-    updateGroup(state, job, { images: [...(group?.images ?? []), image] });
+  const isMixed = others.length > 0 && reported.some((one) => !isSameImage(one, findNewest(reported)));
+  // A tag can be rolled back, so the newest build need not be the right one.
+  if (isMixed && !known && !job.refreshImage && reported.every(({ digest }) => digest !== undefined)) {
+    const reason = `image ${image.name} differs between the nodes, so they now ask its registry`;
+    return { ...job, refreshImage: true, state: prepareAgain(reason) };
   }
+  const mayPull = image.digest !== undefined && attempt.image === undefined;
+  if (isMixed && !mayPull && (!known || isYetToStart(job)) && !job.spec.container?.allowsOwnBuilds) {
+    const reason = `${describeDifference(image, others)}, which cannot be pulled; push the right build to a registry, or give --pull missing to run each node's own`;
+    const outcome = { kind: "fail", exitCode: INFRASTRUCTURE_EXIT_CODE, reason, blame: "image" } as const;
+    return { ...job, state: terminating(current, attempt, outcome) };
+  }
+  if (!known) updateGroup(state, job, { images: [...(group?.images ?? []), image] });
 
   // The registry has not spoken for a local build, so its user is warned if it is passed over.
   const { refreshImage: _, ...unrefreshed } = job;
@@ -66,7 +66,7 @@ export function pinImage(
   const pinned = { ...(hasLocalBuild ? unrefreshed : job), image, state: current };
   if (others.length > 0) {
     const difference = describeDifference(image, others);
-    if (image.digest !== undefined && attempt.image === undefined)
+    if (mayPull)
       return { ...pinned, state: prepareAgain(`${difference}, so all nodes now use ${image.digest}`) };
     const imageWarning = `${difference}, which cannot be pulled; push the image to a registry, and ${PULL_ALWAYS}`;
     updateGroup(state, job, { imageWarning });
