@@ -35,6 +35,7 @@ import re
 import shlex
 import shutil
 import signal
+import site
 import ssl
 import stat
 import subprocess
@@ -1334,7 +1335,7 @@ def _has_only_this_client():
     """Such a venv has nothing for a job."""
     own = r"(?:gpumesh|gpumesh_client|pip|setuptools|wheel|pkg_resources|_?distutils\w*|_virtualenv|__pycache__)(?:[-.].*)?"
     names = [one.name for one in Path(sys.prefix).glob("lib*/python*/site-packages/*")]
-    return "gpumesh" in names and all(re.fullmatch(own, name) for name in names)
+    return sys.base_prefix not in site.PREFIXES and "gpumesh" in names and all(re.fullmatch(own, name) for name in names)
 
 
 def _may_use_environment(commands, prefix):

@@ -89,3 +89,18 @@ def decide(_, command):
     return "warn" if said else "ignore"`;
   expect(decideInPython(decide, ENVIRONMENT_USES)).toEqual(ENVIRONMENT_USES.map(([outcome]) => outcome));
 });
+
+it("the Python client needs a venv that has any other package, or sees those of its base", () => {
+  const decide = `import subprocess, venv
+def decide(folder, sees_base, names):
+    venv.create(folder, system_site_packages=sees_base, symlinks=True)
+    for name in names: (next(pathlib.Path(folder).glob("lib/*/site-packages")) / name).touch()
+    ask = [folder + "/bin/python", "-Bc", "import gpumesh; print(gpumesh._has_only_this_client())"]
+    return subprocess.check_output(ask, text=True).strip()`;
+  const venvs = [
+    [false, ["gpumesh"]],
+    [false, ["gpumesh", "mylib.py"]],
+    [true, ["gpumesh"]],
+  ].map((row) => [makeProject("train.py"), ...row]);
+  expect(decideInPython(decide, venvs)).toEqual(["True", "False", "False"]);
+});
