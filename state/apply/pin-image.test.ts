@@ -171,6 +171,21 @@ it("an ended task that is requeued resolves the tag again", () => {
   expect(prepare(job, fresh).image).toEqual(fresh);
 });
 
+it("a requeued gang does not begin on different builds", () => {
+  const job = cluster.submit({ container, nodeCount: 2 });
+  prepare(job, old, old);
+  cluster.start(job);
+  cluster.cancel(job);
+  cluster.stop(job);
+  const { spec, history, attempts, state } = cluster.job(job);
+  const ended = { spec, history, attempts, endedAt: "endedAt" in state ? state.endedAt : 0 };
+  cluster.must({ kind: "changeJob", ...request(), job, change: { kind: "requeue", ended } });
+  const local = { name: "train", id: old.id, createdAt: 1 };
+  prepare(job, local, fresh);
+  cluster.stop(job);
+  expect(prepare(job, local, fresh).state).toMatchObject({ outcome: { kind: "fail" } });
+});
+
 it("a resubmitted trial resolves the tag again", () => {
   cluster.must({
     kind: "submitSweep",

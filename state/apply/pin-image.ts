@@ -3,7 +3,7 @@
  * its image when it is prepared, and the first prepared gang pins one for its job, and for its array or sweep.
  */
 import type { JobArray } from "../../model/job/job-array.ts";
-import { isYetToStart, type JobRecord, type Part } from "../../model/job/job.ts";
+import type { JobRecord, Part } from "../../model/job/job.ts";
 import { isSameImage, type ResolvedImage } from "../../model/job/resolved-image.ts";
 import { terminating, type ActiveState } from "../finish.ts";
 import { INFRASTRUCTURE_EXIT_CODE } from "../interruption.ts";
@@ -53,7 +53,9 @@ export function pinImage(
     return { ...job, refreshImage: true, state: prepareAgain(reason) };
   }
   const mayPull = image.digest !== undefined && attempt.image === undefined;
-  if (isMixed && !mayPull && (!known || isYetToStart(job)) && !job.spec.container?.allowsOwnBuilds) {
+  const isRestart =
+    known && job.history.findLast(({ startedAt }) => startedAt !== null)?.outcome.kind === "retry";
+  if (isMixed && !mayPull && !isRestart && !job.spec.container?.allowsOwnBuilds) {
     const reason = `${describeDifference(image, others)}, which cannot be pulled; push the right build to a registry, or give --pull missing to run each node's own`;
     const outcome = { kind: "fail", exitCode: INFRASTRUCTURE_EXIT_CODE, reason, blame: "image" } as const;
     return { ...job, state: terminating(current, attempt, outcome) };
