@@ -42,8 +42,9 @@ interface GetFlags extends FilesFlags {
   readonly to?: string;
   readonly force?: true;
   readonly merge?: true;
-  /** As in `SaveOptions`. No option sets it. */
+  /** As in `SaveOptions`. No option sets these. */
   readonly label?: string;
+  readonly isSingle?: boolean;
 }
 
 interface TailFlags extends FilesFlags {
@@ -123,14 +124,9 @@ export function addFilesCommand(group: Command, bind: Bind): void {
       );
     return withMesh(cli, options, async (mesh) => {
       const listing = await listed(cli, mesh, word, options, paths, true);
-      const saved = await getFiles(
-        cli,
-        mesh,
-        `${word}`,
-        listing,
-        (all) => chosen(all, paths, listing.id),
-        options,
-      );
+      const choose: Choose = (all) => chosen(all, paths, listing.id);
+      const isSingle = namesOneFile(paths, choose<JobFile>(listing.list));
+      const saved = await getFiles(cli, mesh, `${word}`, listing, choose, { ...options, isSingle });
       await present(cli, options, saved.paths, () => "");
       return saved.isWhole ? EXIT.ok : EXIT.failed;
     });
@@ -226,7 +222,13 @@ async function save(
   flags: GetFlags & { readonly to: string },
 ) {
   const { kind, id, attempt, list, startedEmpty } = listing;
-  const options = { to: flags.to, force: flags.force === true, attempt, label: flags.label };
+  const options = {
+    to: flags.to,
+    force: flags.force === true,
+    attempt,
+    label: flags.label,
+    isSingle: flags.isSingle === true,
+  };
   const merge = flags.merge === true;
   if (kind === "map") {
     const { saveMapFiles } = await import("../map/map-files.ts");
@@ -321,7 +323,7 @@ async function listed(
       if (saving === undefined) return first;
       note(cli, `job ${word} is saving ${saving.path}; waiting for the end of the save`);
       // The download of a single file waits by itself, and a folder may get more files.
-      return paths.length === 1 && isNamed(saving, paths[0]) && wanted.length === 1 ? first : listJob(true);
+      return namesOneFile(paths, wanted) ? first : listJob(true);
     })
     .catch(async (error: unknown) => {
       // The mesh refuses to list an array or a sweep, so other jobs need no further call.
@@ -382,9 +384,13 @@ async function listed(
   };
 }
 
-/** Whether the word names the file itself, not its folder or a pattern. */
-function isNamed({ path }: JobFile, word = ""): boolean {
-  return basename(path) === basename(word);
+/** Whether the words name one file, not a folder or a pattern. Each task may have its own. */
+function namesOneFile(
+  [word, ...others]: readonly string[],
+  found: readonly (JobFile & { readonly jobId?: number })[],
+): boolean {
+  const isNamed = word !== undefined && found.every(({ path }) => basename(path) === basename(word));
+  return isNamed && others.length === 0 && new Set(found.map(({ jobId }) => jobId)).size === found.length;
 }
 
 /** Whether one of these is no link. */

@@ -32,6 +32,8 @@ export interface SaveOptions {
   readonly attempt: number;
   /** Begins the line that counts the files. */
   readonly label?: string | undefined;
+  /** The user has named one file, which each task may have. */
+  readonly isSingle?: boolean;
 }
 
 export interface Saved {
@@ -62,7 +64,7 @@ export async function saveFiles(
   mesh: Mesh,
   id: number,
   files: readonly PlacedFile[],
-  { to, force, attempt, label = "" }: SaveOptions,
+  { to, force, attempt, label = "", isSingle = false }: SaveOptions,
 ): Promise<Saved> {
   if (sumBytes(files) >= BULK_BYTES_MIN || files.length >= DIRECT_FILES_MIN) requireOwnProcess(cli);
   const colliding = collidingPaths(files.map(({ path }) => path));
@@ -89,7 +91,6 @@ export async function saveFiles(
     );
   const wanted = placed.filter((_, nth) => states[nth] !== "same");
   const progress = new Progress(cli, `fetching job ${id}`, sumBytes(wanted));
-  const isSingle = files.filter(({ file }) => file.link === "").length === 1;
   const fetching = {
     mesh,
     id,
@@ -243,7 +244,7 @@ interface Fetching {
   readonly id: number;
   readonly attempt: number;
   readonly progress: Progress;
-  /** A single file may come in a newer version than the listed one. Several must belong to one save. */
+  /** A single file may come in a newer version than the listed one. Those of a folder must belong to one save. */
   readonly isSingle: boolean;
   /** The files that are given up, each with the reason. */
   readonly faults: Map<JobFile, string>;

@@ -65,6 +65,7 @@ it("a plain file comes as soon as it is closed", async () => {
 
 it.each([
   ["last.pt", "save", "save"],
+  ["last.pt.tmp", "save", "save"],
   ["state", "save", "plain"],
   ["model.onnx", "save", "plain"],
   ["metrics.json", "plain", "plain"],

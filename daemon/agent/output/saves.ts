@@ -23,6 +23,8 @@ const ALL_COPIES_BYTES_MAX = 256_000_000;
 const SAMPLE_BYTES = 4_096;
 /** Programs write these in one go, and often with each step. */
 const DOCUMENT = /\.(?:json|ya?ml)$/;
+/** Ends the name of a file that is renamed once it is whole. */
+const DRAFT = /[._-](?:te?mp|part(?:ial)?|new)$/;
 
 let copiedBytes = 0;
 
@@ -31,7 +33,8 @@ export type FileKind = "log" | "plain" | "save";
 
 export function classifyFile(path: string, isInCheckpoint: boolean): FileKind {
   if (!mayBeSave(path) || TABLE.test(path) || path.endsWith(".lock")) return "log";
-  const isSave = WEIGHTS.test(path) || (isInCheckpoint && !BYPRODUCT.test(path) && !isDocument(path));
+  const isSave =
+    WEIGHTS.test(path.replace(DRAFT, "")) || (isInCheckpoint && !BYPRODUCT.test(path) && !isDocument(path));
   return isSave ? "save" : "plain";
 }
 

@@ -131,9 +131,7 @@ async function* listVersions(
       if (kind === "log" || !(isOpen || isRecent(file.changedAtMs, beganMs)))
         return { ...file, version: formatVersion(file) };
       // More files of a save may follow. Any other file comes in its next whole version.
-      const isInSave = isInCheckpoint
-        ? kind === "save" || (isDocument(below) && !isStatus(file))
-        : kind === "save" && isOpen;
+      const isInSave = kind === "save" || (isInCheckpoint && isDocument(below) && !isStatus(file));
       return { ...file, version: isInSave ? SAVING : "" };
     };
     for await (const found of findFiles(folder, written.user, { prefix: `${folder.name}/` }))

@@ -38,12 +38,25 @@ it("run fetches what a failed job has written, and keeps its exit code", async (
   expect(said).toMatch(/exit 3\nweights\nckpt\n$/);
 });
 
-it("a folder whose save outlasts the wait does not come in part", async () => {
+it.concurrent.for([
+  ["is at its second file", "echo >out/rank0.pt; exec >out/rank1.pt sleep 600"],
+  ["ends its first file late", "sleep 32 >out/rank1.pt; sleep 600"],
+  ["writes under another name", "echo >out/rank0.pt; exec >out/rank1.pt.tmp sleep 600"],
+  ["pauses between its files", "for n in $(seq 600); do echo >out/rank$n.pt; sleep 0.5; done"],
+])("a folder does not come in part if its long save %s", async ([, save], { expect }) => {
   const said = await transcript(`
-    id=$(gpumesh run -d --upload --slots 1 -- 'mkdir out; echo >out/rank0.pt; exec >out/rank1.pt sleep 600' 2>/dev/null)
+    id=$(gpumesh run -d --upload --slots 1 -- 'mkdir out; ${save}' 2>/dev/null)
     until gpumesh job files $id | grep -q rank1; do sleep 0.2; done
     gpumesh job files get $id out; echo "exit $?"; gpumesh job cancel $id`);
-  expect(said).toMatch(/still saving .*rank1\.pt.*\nexit 1\n/s);
+  expect(said).toMatch(/still saving .*\nexit 1\n/s);
+});
+
+it("one named file comes from each task, although they keep saving it", async () => {
+  const said = await transcript(`
+    id=$(gpumesh run -d --upload --slots 1 --array 0-1 -- 'while sleep 1; do echo w >new; mv new model.pt; done' 2>/dev/null)
+    until [ "$(gpumesh job files $id | grep -c model.pt)" = 2 ]; do sleep 0.2; done
+    gpumesh job files get $id model.pt --to got; echo "exit $?"; cat got/*/model.pt; gpumesh job cancel $id`);
+  expect(said).toContain("exit 0\nw\nw\n");
 });
 
 it("job submit --wait fetches into a chosen folder, and replaces no file", async () => {
