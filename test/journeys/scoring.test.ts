@@ -37,7 +37,7 @@ it("100,000 items, three of which crash the script, have one output each althoug
   for (const item of BROKEN) expect(output).toContain(`failed: in/${item}.txt`);
   expect(output).toContain("exit 1");
 
-  await shell("gpumesh job files get map --to got");
+  expect(await shell("gpumesh job files get map --to got; echo exit $?")).toContain("exit 1");
   const good = Array.from({ length: ITEMS }, (_, nth) => nth + 1).filter((item) => !BROKEN.includes(item));
   const lines = async (line: string) => (await shell(line)).trim().split(/\s+/);
   expect(await lines("ls -A got")).toEqual(["failed-items.txt", "scores", "stdout.txt"]);
