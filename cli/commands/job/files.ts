@@ -384,13 +384,16 @@ async function listed(
   };
 }
 
-/** Whether the words name one file, not a folder or a pattern. Each task may have its own. */
+/** Whether the words name one file or a link to it, not a folder or a pattern. Each task may have its own. */
 function namesOneFile(
   [word, ...others]: readonly string[],
   found: readonly (JobFile & { readonly jobId?: number })[],
 ): boolean {
-  const isNamed = word !== undefined && found.every(({ path }) => basename(path) === basename(word));
-  return isNamed && others.length === 0 && new Set(found.map(({ jobId }) => jobId)).size === found.length;
+  if (word === undefined || others.length > 0) return false;
+  const names = new Set([word, ...found.map(({ link }) => link)].map((path) => basename(path)));
+  const files = found.filter(({ link }) => link === "");
+  const jobs = new Set(files.map(({ jobId }) => jobId));
+  return jobs.size === files.length && files.every(({ path }) => names.has(basename(path)));
 }
 
 /** Whether one of these is no link. */

@@ -45,7 +45,7 @@ import {
   SAVE_WAIT_MS_MAX,
   isDocument,
 } from "./saves.ts";
-import { mayBeSave } from "../../../transfer/save-names.ts";
+import { isNamedAsSave, mayBeSave } from "../../../transfer/save-names.ts";
 import { memoize } from "../../../model/memoize.ts";
 import { SharedLook } from "./shared-look.ts";
 
@@ -131,7 +131,9 @@ async function* listVersions(
       if (kind === "log" || !(isOpen || isRecent(file.changedAtMs, beganMs)))
         return { ...file, version: formatVersion(file) };
       // More files of a save may follow. Any other file comes in its next whole version.
-      const isInSave = kind === "save" || (isInCheckpoint && isDocument(below) && !isStatus(file));
+      const isInSave = isInCheckpoint
+        ? kind === "save" || (isDocument(below) && !isStatus(file))
+        : kind === "save" && (isOpen || isNamedAsSave(below));
       return { ...file, version: isInSave ? SAVING : "" };
     };
     for await (const found of findFiles(folder, written.user, { prefix: `${folder.name}/` }))

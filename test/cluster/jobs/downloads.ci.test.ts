@@ -51,12 +51,16 @@ it.concurrent.for([
   expect(said).toMatch(/still saving .*\nexit 1\n/s);
 });
 
-it("one named file comes from each task, although they keep saving it", async () => {
+it.concurrent.for([
+  ["a named file of each task", "--array 0-1", "echo w >new; mv new model.pt", "model.pt", 2],
+  ["a named link", "", "echo w >new; mv new model.pt; ln -sf model.pt last.pt", "last.pt", 1],
+  ["a folder of results", "", "mkdir -p emb; echo w >emb/$(date +%s).npy", "emb", 1],
+] as const)("%s comes while the job keeps writing", async ([, options, step, path, count], { expect }) => {
   const said = await transcript(`
-    id=$(gpumesh run -d --upload --slots 1 --array 0-1 -- 'while sleep 1; do echo w >new; mv new model.pt; done' 2>/dev/null)
-    until [ "$(gpumesh job files $id | grep -c model.pt)" = 2 ]; do sleep 0.2; done
-    gpumesh job files get $id model.pt --to got; echo "exit $?"; cat got/*/model.pt; gpumesh job cancel $id`);
-  expect(said).toContain("exit 0\nw\nw\n");
+    id=$(gpumesh run -d --upload --slots 1 ${options} -- 'while sleep 1; do ${step}; done' 2>/dev/null)
+    until [ "$(gpumesh job files $id | grep -c ${path})" -ge ${count} ]; do sleep 0.2; done
+    gpumesh job files get $id ${path} --to got; echo "exit $?"; find got -type f | xargs cat; gpumesh job cancel $id`);
+  expect(said).toContain(`exit 0\n${"w\n".repeat(count)}`);
 });
 
 it("job submit --wait fetches into a chosen folder, and replaces no file", async () => {
