@@ -42,6 +42,7 @@ import subprocess
 import sys
 import tarfile
 import tempfile
+import threading
 import time
 import traceback
 import unicodedata
@@ -83,7 +84,7 @@ _CHUNK_BYTES_MAX = 512 * 1024
 _DIGESTS_MAX = 16_384
 _CHUNK_BYTES_MEAN = 128 * 1024
 _CHUNKS_PER_OFFER = 64
-_CHUNKS_AT_ONCE = 4
+_CALLS_AT_ONCE = 4
 _PROGRESS_SECONDS = 10
 # The CLI has these limits in send-code.ts and manifest.ts.
 _CODE_BYTES_MAX = 1024**3
@@ -600,20 +601,30 @@ class Mesh:
         if os.path.lexists(to):
             raise FileExistsError(f"{to} exists, and its files could mix with the job's: remove it, or give another `to`")
         listed = list(_list_folder(files, folder))
-        with tempfile.TemporaryDirectory(".part", ".", to.parent) as draft:
-            has_sizes = True
-            for name, found in listed:
-                path = Path(draft, "folder", name)
-                if path.exists():
-                    with path.open("rb") as file:
-                        is_same = path.stat().st_size == found["size"] and _begins_with(self._read_file(job, dict(found)), file)
-                    if not is_same:
+        by_name, has_ended = {}, threading.Event()
+        for name, found in listed:
+            by_name.setdefault(name, []).append(found)
+
+        def read(found):
+            return itertools.takewhile(lambda _: not has_ended.is_set(), self._read_file(job, dict(found)))
+
+        def fetch(name):
+            """Returns whether the file has its listed size."""
+            path, (first, *others) = Path(draft, "folder", name), by_name[name]
+            path.parent.mkdir(parents=True, exist_ok=True)
+            with open(path, "xb", opener=functools.partial(os.open, mode=first["mode"] & 0o777 | 0o600)) as file:
+                file.writelines(read(first))
+            for found in others:
+                with path.open("rb") as file:
+                    if path.stat().st_size != found["size"] or not _begins_with(read(found), file):
                         raise GpumeshError("failed_precondition", f"the nodes of job {job} differ in {folder}/{name}: give node")
-                    continue
-                path.parent.mkdir(parents=True, exist_ok=True)
-                with open(path, "wb", opener=functools.partial(os.open, mode=found["mode"] & 0o777 | 0o600)) as file:
-                    file.writelines(self._read_file(job, dict(found)))
-                    has_sizes = has_sizes and file.tell() == found["size"]
+            return path.stat().st_size == first["size"]
+
+        with tempfile.TemporaryDirectory(".part", ".", to.parent) as draft, ThreadPoolExecutor(_CALLS_AT_ONCE) as pool:
+            try:
+                has_sizes = all(list(pool.map(fetch, by_name)))
+            finally:
+                has_ended.set()  # After an error or Ctrl-C, the pool must not wait for large files.
             # A node of release 0.8.0 lists no versions, and so proves none.
             if not all("version" in found for _, found in listed):
                 now = _list_folder(_filter_node(self._list_files(job, files[0]["attempt"])[0], node), folder)
@@ -762,7 +773,7 @@ class Mesh:
         """Sends those that the leader lacks, and returns the digests of all."""
         offers = [{"digest": hashlib.sha256(chunk).digest()} for chunk in chunks]
         wanted = [pair for pair, reply in zip(zip(offers, chunks), self._put(*offers)) if reply["wanted"]]
-        with ThreadPoolExecutor(_CHUNKS_AT_ONCE) as pool:
+        with ThreadPoolExecutor(_CALLS_AT_ONCE) as pool:
             list(pool.map(lambda pair: self._put_chunk(*pair), wanted))
         return [offer["digest"] for offer in offers]
 
