@@ -390,6 +390,7 @@ function namesOneFile(
   found: readonly (JobFile & { readonly jobId?: number })[],
 ): boolean {
   if (word === undefined || others.length > 0) return false;
+  if (!found.some(({ path }) => basename(path) === basename(word))) return false;
   const names = new Set([word, ...found.map(({ link }) => link)].map((path) => basename(path)));
   const files = found.filter(({ link }) => link === "");
   const jobs = new Set(files.map(({ jobId }) => jobId));

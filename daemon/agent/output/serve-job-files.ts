@@ -45,7 +45,7 @@ import {
   SAVE_WAIT_MS_MAX,
   isDocument,
 } from "./saves.ts";
-import { isNamedAsSave, mayBeSave } from "../../../transfer/save-names.ts";
+import { mayBeSave } from "../../../transfer/save-names.ts";
 import { memoize } from "../../../model/memoize.ts";
 import { SharedLook } from "./shared-look.ts";
 
@@ -53,6 +53,8 @@ import { SharedLook } from "./shared-look.ts";
 const LIST_EVERY_MS = 500;
 /** A document with so many versions during one wait changes with each step, and is no part of a save. */
 const VERSIONS_OF_STATUS = 3;
+/** Jobs write one such result after another, and each stands alone. */
+const ARRAY = /\.np[yz]$/;
 
 export type Writer = Pick<PartRunner, "entry" | "checkpointLocation" | "pids" | "isInterrupted">;
 
@@ -133,7 +135,7 @@ async function* listVersions(
       // More files of a save may follow. Any other file comes in its next whole version.
       const isInSave = isInCheckpoint
         ? kind === "save" || (isDocument(below) && !isStatus(file))
-        : kind === "save" && (isOpen || isNamedAsSave(below));
+        : kind === "save" && (isOpen || !ARRAY.test(below));
       return { ...file, version: isInSave ? SAVING : "" };
     };
     for await (const found of findFiles(folder, written.user, { prefix: `${folder.name}/` }))

@@ -40,9 +40,9 @@ it("run fetches what a failed job has written, and keeps its exit code", async (
 
 it.concurrent.for([
   ["is at its second file", "echo >out/rank0.pt; exec >out/rank1.pt sleep 600"],
-  ["ends its first file late", "sleep 32 >out/rank1.pt; sleep 600"],
+  ["ends its first file late", "ln -s rank1.pt out/last.pt; sleep 32 >out/rank1.pt; sleep 600"],
   ["writes under another name", "echo >out/rank0.pt; exec >out/rank1.pt.tmp sleep 600"],
-  ["pauses between its files", "for n in $(seq 600); do echo >out/rank$n.pt; sleep 0.5; done"],
+  ["pauses between its files", "for n in $(seq 600); do echo >out/best-rank$n.bin; sleep 0.5; done"],
 ])("a folder does not come in part if its long save %s", async ([, save], { expect }) => {
   const said = await transcript(`
     id=$(gpumesh run -d --upload --slots 1 -- 'mkdir out; ${save}' 2>/dev/null)
