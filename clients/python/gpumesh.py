@@ -610,6 +610,8 @@ class Mesh:
 
         def fetch(name):
             """Returns whether the file has its listed size."""
+            if has_ended.is_set():
+                return False
             path, (first, *others) = Path(draft, "folder", name), by_name[name]
             path.parent.mkdir(parents=True, exist_ok=True)
             with open(path, "xb", opener=functools.partial(os.open, mode=first["mode"] & 0o777 | 0o600)) as file:
