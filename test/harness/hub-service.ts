@@ -288,8 +288,9 @@ export class HubService implements AsyncDisposable {
         const waitMs = dueMs - performance.now();
         if (waitMs > 0) await setTimeout(waitMs);
         position += piece.length;
-        this.served.set(key, (this.served.get(key) ?? 0) + piece.length);
         yield piece;
+        // Not reached if the client has left during the wait.
+        this.served.set(key, (this.served.get(key) ?? 0) + piece.length);
       }
     }
   }
