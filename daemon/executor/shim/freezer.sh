@@ -47,7 +47,7 @@ freeze() {
     thaw
     return
   fi
-  [ -e "$dir/returned" ] || end_by deadline "$now"
+  has_returned || end_by deadline "$now"
   kill_tagged_processes
 }
 
@@ -67,7 +67,7 @@ thaw() {
 # Prints the processes of the command and of its part that no freezer holds.
 pids_to_stop() {
   # After the command's end, its session's number may belong to another one.
-  [ "$frozen" = cgroup ] || [ -e "$dir/returned" ] || group_pids
+  [ "$frozen" = cgroup ] || has_returned || group_pids
   for tagged in $(tagged_processes); do
     tagged=${tagged%/*}
     [ "$frozen" = cgroup ] && is_in_cgroup_of_part "$tagged" || echo "${tagged#/proc/}"

@@ -71,11 +71,11 @@ main() {
   }
   # A signal that the shell traps has its default in the command. One that the shell ignores would be ignored there too.
   trap : TERM HUP INT
-  # Ignored until the guard has its own trap, so that an early request to look cannot kill it.
-  trap '' USR1
+  # Ignored until the guard has its own traps, so that an early signal cannot kill it.
+  trap '' USR1 USR2
   guard 3<&- &
   guard=$!
-  trap : USR1
+  trap : USR1 USR2
   read_stat "$guard"
   guard_start=$stat_start
 
@@ -88,7 +88,7 @@ main() {
   until ! [ -s "$dir/ending" ] || [ -e "$dir/killed" ] || group_is_empty; do sleep 0.1; done
   until true >"$dir/returned" || ! [ -d "$dir" ]; do sleep 0.5; done
   # Not KILL: the guard may have stopped processes of other commands, which it must continue.
-  kill -s USR1 "$guard"
+  kill -s USR2 "$guard"
   kill -s CONT "$guard"
   [ ! -e "$dir/savers" ] || while is_alive "$guard" "$guard_start"; do sleep 0.01; done
   ended_by=
@@ -208,11 +208,11 @@ await_copiers() {
 
 guard() {
   trap 'woken=1' USR1
+  trap 'woken=1 returned=1' USR2
   trap : TERM HUP
   ending=
   kill_at=
-  while is_alive "$$" "$shim_start" && ! [ -e "$dir/returned" ]; do
-    woken=
+  while woken= && is_alive "$$" "$shim_start" && ! has_returned; do
     keep_deadline
     [ -e "$deadline_file" ] || restore_deadline
     if is_abandoned; then
@@ -230,11 +230,16 @@ guard() {
     rest
     ensure_watcher
   done
-  [ -e "$dir/returned" ] || kill_group
+  has_returned || kill_group
   # From the instant in `stop` on, the daemon kills too.
   read_clock
   [ -z "$stop_phase" ] || ! read -r stop_at <"$dir/stop" || [ "$stop_at" -le "$now" ] || record_savers
   [ -z "$frozen" ] || keep_deadline
+}
+
+# The shim says so with a signal too. For a guard that is late, the folder may be gone, or be that of a new command.
+has_returned() {
+  [ -e "$dir/returned" ] || [ -n "$returned" ]
 }
 
 # Starts the watcher of this node unless it runs. It is put on record here. Otherwise all shims that start at the same
@@ -260,7 +265,7 @@ end_by() {
 }
 
 # Sleeps 1 s, or less if the next thing to do comes earlier. Each sleep costs a process, and there may be a hundred
-# guards. The trap on USR1 ends the sleep at once, also if the signal came since the last look.
+# guards. A signal ends the sleep at once, also if the signal came since the last look.
 rest() {
   next=$deadline
   [ -z "$frozen" ] || next=$((now + 100))
