@@ -232,7 +232,10 @@ export class MountedVolume {
         // sshfs mounts before it connects. If it has given up since, the empty mount point has answered.
         if (isMounted(place.target)) break;
       }
-      if (!(await this.#isHelperAlive())) return (await this.#lastError()) ?? `${argv[0]} exited immediately`;
+      if (!(await this.#isHelperAlive())) {
+        const { code } = await executor.wait(part, name);
+        return (await this.#lastError()) ?? `${argv[0]} exited with ${code}, without mounting anything`;
+      }
       if (performance.now() > untilMs) return `${argv[0]} does not mount within ${MOUNT_MS_MAX / 1_000} s`;
       await sleep(MOUNT_LOOK_MS);
     }
