@@ -44,9 +44,10 @@ export function pinImage(
     terminating(current, attempt, { kind: "retry", cause: { kind: "move" }, reason });
   const group = findGroup(state, job);
   const known = attempt.image ?? findPinnedImage(state, job);
-  const image = known ?? findNewest(reported);
+  const newest = findNewest(reported);
+  const image = known ?? newest;
   const others = attempt.parts.filter((part) => part.image && !isSameImage(part.image, image));
-  const isMixed = others.length > 0 && reported.some((one) => !isSameImage(one, findNewest(reported)));
+  const isMixed = others.length > 0 && reported.some((one) => !isSameImage(one, newest));
   // A tag can be rolled back, so the newest build need not be the right one.
   if (isMixed && !known && !job.refreshImage && reported.every(({ digest }) => digest !== undefined)) {
     const reason = `image ${image.name} differs between the nodes, so they now ask its registry`;
