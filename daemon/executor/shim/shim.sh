@@ -71,11 +71,11 @@ main() {
   }
   # A signal that the shell traps has its default in the command. One that the shell ignores would be ignored there too.
   trap : TERM HUP INT
-  # Ignored until the guard has its own traps, so that an early signal cannot kill it.
-  trap '' USR1 USR2
+  # Ignored until the guard has its own trap, so that an early request to look cannot kill it. An early USR2 may.
+  trap '' USR1
   guard 3<&- &
   guard=$!
-  trap : USR1 USR2
+  trap : USR1
   read_stat "$guard"
   guard_start=$stat_start
 
