@@ -53,8 +53,6 @@ import { SharedLook } from "./shared-look.ts";
 const LIST_EVERY_MS = 500;
 /** A document with so many versions during one wait changes with each step, and is no part of a save. */
 const VERSIONS_OF_STATUS = 3;
-/** Jobs write one such result after another, and each stands alone. */
-const ARRAY = /\.np[yz]$/;
 
 export type Writer = Pick<PartRunner, "entry" | "checkpointLocation" | "pids" | "isInterrupted">;
 
@@ -133,9 +131,7 @@ async function* listVersions(
       if (kind === "log" || !(isOpen || isRecent(file.changedAtMs, beganMs)))
         return { ...file, version: formatVersion(file) };
       // More files of a save may follow. Any other file comes in its next whole version.
-      const isInSave = isInCheckpoint
-        ? kind === "save" || (isDocument(below) && !isStatus(file))
-        : kind === "save" && (isOpen || !ARRAY.test(below));
+      const isInSave = kind === "save" || (isInCheckpoint && isDocument(below) && !isStatus(file));
       return { ...file, version: isInSave ? SAVING : "" };
     };
     for await (const found of findFiles(folder, written.user, { prefix: `${folder.name}/` }))

@@ -42,7 +42,7 @@ it.concurrent.for([
   ["is at its second file", "echo >out/rank0.pt; exec >out/rank1.pt sleep 600"],
   ["ends its first file late", "ln -s rank1.pt out/last.pt; sleep 32 >out/rank1.pt; sleep 600"],
   ["writes under another name", "echo >out/rank0.pt; exec >out/rank1.pt.tmp sleep 600"],
-  ["pauses between its files", "for n in $(seq 600); do echo >out/best-rank$n.bin; sleep 0.5; done"],
+  ["pauses between its files", "for n in $(seq 600); do echo >out/best-rank$n.npz; sleep 0.5; done"],
 ])("a folder does not come in part if its long save %s", async ([, save], { expect }) => {
   const said = await transcript(`
     id=$(gpumesh run -d --upload --slots 1 -- 'mkdir out; ${save}' 2>/dev/null)
@@ -54,7 +54,7 @@ it.concurrent.for([
 it.concurrent.for([
   ["a named file of each task", "--array 0-1", "echo w >new; mv new model.pt", "model.pt", 2],
   ["a named link", "", "echo w >new; mv new model.pt; ln -sf model.pt last.pt", "last.pt", 1],
-  ["a folder of results", "", "mkdir -p emb; echo w >emb/$(date +%s).npy", "emb", 1],
+  ["a folder of results", "", "mkdir -p emb; echo w >emb/$(date +%s).parquet", "emb", 1],
 ] as const)("%s comes while the job keeps writing", async ([, options, step, path, count], { expect }) => {
   const said = await transcript(`
     id=$(gpumesh run -d --upload --slots 1 ${options} -- 'while sleep 1; do ${step}; done' 2>/dev/null)
