@@ -51,7 +51,7 @@ import uuid
 import warnings
 import zlib
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import ThreadPoolExecutor, as_completed
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -624,13 +624,13 @@ class Mesh:
 
         with tempfile.TemporaryDirectory(".part", ".", to.parent) as draft, ThreadPoolExecutor(_CALLS_AT_ONCE) as pool:
             try:
-                has_sizes = all(list(pool.map(fetch, by_name)))
+                fetched = [one.result() for one in as_completed([pool.submit(fetch, name) for name in by_name])]
             finally:
                 has_ended.set()  # After an error or Ctrl-C, the pool must not wait for large files.
             # A node of release 0.8.0 lists no versions, and so proves none.
             if not all("version" in found for _, found in listed):
                 now = _list_folder(_filter_node(self._list_files(job, files[0]["attempt"])[0], node), folder)
-                if not has_sizes or sorted(map(repr, now)) != sorted(map(repr, listed)):
+                if not all(fetched) or sorted(map(repr, now)) != sorted(map(repr, listed)):
                     raise GpumeshError("aborted", f"job {job} changed {folder} during the download: try again")
             Path(draft, "folder").rename(to)
 
