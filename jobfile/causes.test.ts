@@ -45,6 +45,7 @@ it.each([
   [`nodeCount: {{ nodes }}\n${toolkit}`, "line 1, column 13: found an unfilled template placeholder, {{"],
   [`name: "a "\n${toolkit}`, 'name: found "a " with a space before or after it'],
   [`command: |\n  ${"a".repeat(33_000)}\n`, 'aaa..."; allowed: a command line: 1 to 32768 characters'],
+  [`name: "${"a".repeat(61)} "\n${toolkit}`, 'aaa..." with a space before or after it'],
   [`array: 0–9\n${toolkit}`, 'array: found "0–9" with a typographic dash (U+2013)'],
   [`${toolkit}---\n${toolkit}`, "job file: found 2 documents, with --- between them; allowed: one"],
   ["<!DOCTYPE html>\n<html>", "job file: found a web page"],

@@ -52,8 +52,8 @@ export function oddCharacter(text: string, kinds: Kinds = ODD_KINDS): OddCharact
 /** A value as a fault shows it. It names characters that are invisible. */
 export function shownText(value: string): string {
   const cut = value.length > SHOWN_LENGTH_MAX ? `${value.slice(0, SHOWN_LENGTH_MAX)}...` : value;
-  // A block of YAML ends with a line break, which is not what is wrong with a long one.
-  const isPadded = cut === value && value.trim() !== "" && value.trim() !== value;
+  // Each block of YAML ends with a line break.
+  const isPadded = value.trim() !== "" && value.trim() !== value.replace(/\n$/, "");
   return `${JSON.stringify(cut)}${oddIn(value) || (isPadded ? " with a space before or after it" : "")}`;
 }
 
