@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { assert, describe, expect, it, onTestFinished } from "vitest";
 import { liveProcess, sendSignal } from "./processes/processes.ts";
 import { testExecutorContract } from "./testing/executor-contract.ts";
 import { testCommandsOfNode } from "./testing/process-commands-suite.ts";
@@ -23,10 +23,13 @@ describe.skipIf(why !== null)(`with cgroup v2${why === null ? "" : ` (not here: 
     const command = harness.shellCommand("task-0", "exec sleep 1000");
     const part = await harness.openPart();
     await executor.start(part, command);
-    const { guard, command: first } = harness.folder(part, "task-0").started();
+    const started = harness.folder(part, "task-0").started();
+    const { cgroup } = executor.capabilities;
+    assert(started !== undefined && cgroup.kind !== "none");
+    const { guard, command: first } = started;
     await until(() => readFileSync(`/proc/${guard.pid}/task/${guard.pid}/children`, "utf8") !== "");
     // The shim would continue a guard that SIGSTOP holds.
-    const late = join(executor.capabilities.cgroup.base, "late");
+    const late = join(cgroup.base, "late");
     mkdirSync(late);
     writeFileSync(join(late, "cgroup.freeze"), "1");
     writeFileSync(join(late, "cgroup.procs"), String(guard.pid));
