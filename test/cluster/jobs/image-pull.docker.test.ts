@@ -60,10 +60,10 @@ describe("job show, of a job whose image is pulled", () => {
     logIn(login);
     const id = await submit("slow/image:1");
     await registry.halfway;
-    // The containerd image store leaves out the layer that it has.
+    // The containerd image store leaves out the layer that it has. Docker may not have begun the small layer.
     const progress =
-      /^job \d+ \(job\) is starting: node n1 is pulling \S+\/slow\/image:1: \d\.\d of (?:10\.1|8\.0) MB$/;
-    await expect.poll(() => firstLine(id), { timeout: 10_000 }).toMatch(progress);
+      /^job \d+ \(job\) is starting: node n1 is pulling \S+\/slow\/image:1: \d\.\d of (?:10\.1|(?:at least )?8\.0) MB$/;
+    await expect.poll(() => firstLine(id)).toMatch(progress);
     registry.finish();
     await mesh.succeeded(id);
     expect(await mesh.log(id)).toBe("yes\n");
