@@ -40,15 +40,19 @@ it("run fetches what a failed job has written, and keeps its exit code", async (
 
 it.concurrent.for([
   ["is at its second file", "echo >out/rank0.pt; exec >out/rank1.pt sleep 600"],
-  ["ends its first file late", "ln -s rank1.pt out/last.pt; sleep 32 >out/rank1.pt; sleep 600"],
+  [
+    "ends its first file late",
+    "ln -s rank1.pt out/last.pt; sleep 32 >out/rank1.pt; echo >out/rank2.pt; sleep 600",
+  ],
   ["writes under another name", "echo >out/rank0.pt; exec >out/rank1.pt.tmp sleep 600"],
   ["pauses between its files", "for n in $(seq 600); do echo >out/best-rank$n.npz; sleep 0.5; done"],
 ])("a folder does not come in part if its long save %s", async ([, save], { expect }) => {
   const said = await transcript(`
     id=$(gpumesh run -d --upload --slots 1 -- 'mkdir out; ${save}' 2>/dev/null)
     until gpumesh job files $id | grep -q rank1; do sleep 0.2; done
-    gpumesh job files get $id out; echo "exit $?"; gpumesh job cancel $id`);
-  expect(said).toMatch(/still saving .*\nexit 1\n/s);
+    gpumesh job files get $id out; echo "exit $?"; find job-$id -name rank2.pt; gpumesh job cancel $id`);
+  // On a slow machine the download begins so late that it sees the end of the one save that has one.
+  expect(said).toMatch(/still saving .*\nexit 1\n|exit 0\n\S+\/rank2\.pt\n/s);
 });
 
 it.concurrent.for([
