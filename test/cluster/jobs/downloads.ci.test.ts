@@ -45,7 +45,8 @@ it.concurrent.for([
     "ln -s rank1.pt out/last.pt; sleep 32 >out/rank1.pt; echo >out/rank2.pt; sleep 600",
   ],
   ["writes under another name", "echo >out/rank0.pt; exec >out/rank1.pt.tmp sleep 600"],
-  ["pauses between its files", "for n in $(seq 600); do echo >out/best-rank$n.npz; sleep 0.5; done"],
+  ["pauses between its files", "for n in $(seq 600); do echo >out/best-rank$n.bin; sleep 0.5; done"],
+  ["pauses between NumPy's files", "for n in $(seq 600); do echo >out/rank$n.npz; sleep 0.5; done"],
 ])("a folder does not come in part if its long save %s", async ([, save], { expect }) => {
   const said = await transcript(`
     id=$(gpumesh run -d --upload --slots 1 -- 'mkdir out; ${save}' 2>/dev/null)
