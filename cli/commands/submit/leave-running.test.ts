@@ -30,6 +30,17 @@ describe("gpumesh run --detach", () => {
     expect(JSON.parse(json.stdout)).toEqual({ jobId: 12, faults: [] });
   });
 
+  it("says what the job takes and why it waits, if the mesh is slow to answer", async () => {
+    const waiting = job({ id: 12, state: "queued", gpus: 18, reason: "no node is free" });
+    await bench.serve({
+      SubmitJob: (_, reply) => reply(null, { jobId: 12, faults: [] }),
+      WatchJob: (call) => void setTimeout(() => call.write(waiting), 700),
+    });
+    const { stderr } = await bench.run(["run", "--detach", "--", "hostname"]);
+    expect(stderr).toContain("job 12 takes 18 GPUs\n");
+    expect(stderr).toContain("job 12 waits: no node is free\n");
+  });
+
   it("names the option that has a fault", async () => {
     const fault = { path: "after[0]", found: "no job 7", allowed: "a job of the mesh" };
     await bench.serve({

@@ -34,12 +34,23 @@ function usefulCommands(jobId: number, array: Job["array"]): string {
 
 /** A job that fits leaves the queue within this time. If it is still queued then, it waits for something. */
 const PLACEMENT_MS = 500;
+/** Enough for a distant or busy mesh. */
+const FIRST_STATUS_MS = 5_000;
 
-/** The job after `PLACEMENT_MS`, or as soon as it has left the queue or is known to wait. Null if it cannot be read. */
+/**
+ * The job `PLACEMENT_MS` after its first status, or as soon as it has left the queue or is known to wait. Null if it
+ * cannot be read.
+ */
 async function soonAfter(mesh: Mesh, jobId: number): Promise<Job | null> {
   let newest: Job | null = null;
+  const over = new AbortController();
+  let timer = setTimeout(() => over.abort(), FIRST_STATUS_MS);
   try {
-    for await (const job of mesh.watch(jobId, { signal: AbortSignal.timeout(PLACEMENT_MS) })) {
+    for await (const job of mesh.watch(jobId, { signal: over.signal })) {
+      if (newest === null) {
+        clearTimeout(timer);
+        timer = setTimeout(() => over.abort(), PLACEMENT_MS);
+      }
       newest = job;
       const mayFit = job.wait === null ? job.reason === "" : job.wait.nodesAvailable >= job.wait.nodesNeeded;
       if (job.state !== "queued" || !mayFit) break;
@@ -47,5 +58,6 @@ async function soonAfter(mesh: Mesh, jobId: number): Promise<Job | null> {
   } catch {
     // The time is over, or the job could not be read. It is queued in both cases.
   }
+  clearTimeout(timer);
   return newest;
 }
