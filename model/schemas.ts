@@ -416,7 +416,8 @@ type Frozen<T> = T extends string | number ? T : { readonly [Key in keyof T]: Fr
 
 /** The parsed document, or one line that says what is malformed. */
 export type Parsed<T> =
-  { readonly kind: "value"; readonly value: T } | { readonly kind: "malformed"; readonly reason: string };
+  | { readonly kind: "value"; readonly value: T }
+  | { readonly kind: "malformed"; readonly reason: string };
 
 function parser<T>(schema: z.ZodType<T>): (json: string) => Parsed<T> {
   return (json) => {

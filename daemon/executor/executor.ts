@@ -245,7 +245,8 @@ export interface CommandExit {
 }
 
 export type PartEnd =
-  { readonly kind: "gone" } | { readonly kind: "left"; readonly processes: readonly LeftProcess[] };
+  | { readonly kind: "gone" }
+  | { readonly kind: "left"; readonly processes: readonly LeftProcess[] };
 
 export interface LeftProcess {
   readonly pid: number;

@@ -14,7 +14,8 @@ export interface Request {
 export type Outcome = { readonly value: unknown } | { readonly moved: string };
 
 export type Answer = { readonly id: number } & (
-  Outcome | { readonly error: { readonly message: string; readonly code: string | undefined } }
+  | Outcome
+  | { readonly error: { readonly message: string; readonly code: string | undefined } }
 );
 
 /** Carries out a request. A path in it must be on a file system that this process may use. */

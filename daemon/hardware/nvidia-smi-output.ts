@@ -13,7 +13,9 @@ import type { CommandEnd } from "../../runtime/run-command.ts";
 export type GpuReading = NoGpus | Failure | { readonly kind: "gpus"; readonly report: NvidiaSmiReport };
 export type ListReading = NoGpus | Failure | { readonly kind: "list"; readonly list: NvidiaSmiList };
 export type TopologyReading =
-  NoGpus | Failure | { readonly kind: "topology"; readonly matrix: TopologyMatrix };
+  | NoGpus
+  | Failure
+  | { readonly kind: "topology"; readonly matrix: TopologyMatrix };
 
 /** Reads the result of `nvidia-smi -q -x`. */
 export function gpusIn(end: CommandEnd): GpuReading {

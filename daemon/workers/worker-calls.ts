@@ -16,11 +16,14 @@ export interface CallContext {
 export type WorkerCalls = Record<string, (input: never, context: CallContext) => unknown>;
 
 export type WorkerRequest = { readonly id: number } & (
-  { readonly method: string; readonly input: unknown } | { readonly abort: true }
+  | { readonly method: string; readonly input: unknown }
+  | { readonly abort: true }
 );
 
 export type WorkerReply = { readonly id: number } & (
-  { readonly bytes: number } | { readonly value: unknown } | { readonly error: Fault }
+  | { readonly bytes: number }
+  | { readonly value: unknown }
+  | { readonly error: Fault }
 );
 
 /**

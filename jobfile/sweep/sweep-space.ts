@@ -19,7 +19,8 @@ export interface NumericRange {
 
 /** All combinations, or this many trials drawn at random. */
 export type SweepSearch =
-  { readonly kind: "grid" } | { readonly kind: "random"; readonly trials: number; readonly seed: number };
+  | { readonly kind: "grid" }
+  | { readonly kind: "random"; readonly trials: number; readonly seed: number };
 
 export interface SweepSpace {
   readonly parameters: ReadonlyMap<string, SweepParameter>;

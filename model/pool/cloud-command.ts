@@ -76,7 +76,15 @@ export interface NoteMachine {
   readonly at: number;
   readonly machine: NodeId;
   readonly is:
-    "made" | "joined" | "needed" | "idle" | "proven" | "failed" | "evacuating" | "audited" | "undeleted";
+    | "made"
+    | "joined"
+    | "needed"
+    | "idle"
+    | "proven"
+    | "failed"
+    | "evacuating"
+    | "audited"
+    | "undeleted";
   /** With `audited`. */
   readonly audit?: NonNullable<Machine["audit"]>;
   /** With `failed`: the machine is of no use only to jobs that need one of these. */

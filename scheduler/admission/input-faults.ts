@@ -20,7 +20,8 @@ export interface Source {
 
 /** A job by its number, with the spec of its `findSample`, or a job of the same submit. */
 export type Input =
-  { readonly id: JobId; readonly sample: JobSpec | undefined; readonly mayGoUnscreened?: boolean } | Source;
+  | { readonly id: JobId; readonly sample: JobSpec | undefined; readonly mayGoUnscreened?: boolean }
+  | Source;
 
 /** The job whose spec shows where the files of this job or sweep are. Of an ended job, that spec is only on the disk. */
 export function findSample(view: StateView, id: JobId) {

@@ -16,7 +16,12 @@ export interface Form {
 
 /** No job file gives these. test/cluster/jobs/ways-to-submit.long.test.ts compares the uploads. */
 type Derived =
-  PropertyWith<{ shown: "never" }> | "code" | "pythonEnvironment" | "uploadedEnvironment" | "items" | "trial";
+  | PropertyWith<{ shown: "never" }>
+  | "code"
+  | "pythonEnvironment"
+  | "uploadedEnvironment"
+  | "items"
+  | "trial";
 /** A node must read the bucket during the submit. */
 type NeedsNode = "resumeBucket";
 

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { format } from "prettier";
+import { format } from "oxfmt";
 import { repositoryRoot } from "../machine.ts";
 
 const PAGE = join(repositoryRoot, "docs/reference/compatibility.md");
@@ -22,5 +22,6 @@ export async function recordRow(
   const sorted = [...rows.filter((row) => row !== old), `| ${cells.join(" | ")} |`].toSorted((a, b) =>
     a.localeCompare(b, "en"),
   );
-  writeFileSync(PAGE, await format([...lines, ...sorted].join("\n"), { parser: "markdown" }));
+  const { code } = await format(PAGE, [...lines, ...sorted].join("\n"));
+  writeFileSync(PAGE, code);
 }

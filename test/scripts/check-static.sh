@@ -2,7 +2,7 @@
 # Checks the format and the lint of the given files, or of all, and the types and dead code of the whole project.
 set -u
 status=0
-prettier --check --ignore-unknown --log-level warn --cache --cache-strategy content "${@:-.}" || status=1
+oxfmt --check --no-error-on-unmatched-pattern "$@" || status=1
 if [ -d site/node_modules ]; then
   tsc -p site --checkers 1 || status=1
 else

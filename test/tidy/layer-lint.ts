@@ -12,21 +12,18 @@ export type ImportPattern = { readonly regex: string; readonly message: string }
  * raft, looks the same as a step within the layer. Only test/tidy.test.ts can find those.
  */
 export function importPatterns(layer: Layer, table: readonly Layer[]): readonly ImportPattern[] {
-  return (
-    table
-      .filter(({ name }) => name !== layer.name && !layer.mayImport.includes(name))
-      // The pattern of a folder would also match a layer inside it that is allowed.
-      .filter(({ name }) => !layer.mayImport.some((allowed) => allowed.startsWith(`${name}/`)))
-      .flatMap(({ name }) => {
-        const [, up = "", down = ""] =
-          /^((?:\.\.\/)*)(.*)$/.exec(posix.relative(folderOf(layer), name)) ?? [];
-        if (down === "" || down === "..") return [];
-        const steps = up.length / "../".length;
-        const start = steps === 0 ? "\\./" : `(?:\\.\\./){${steps},}`;
-        const message = `${layer.name} may not import ${name}; test/tidy/layers.ts says what it may.`;
-        return [{ regex: `^${start}${down.replaceAll(".", "\\.")}[./]`, message }];
-      })
-  );
+  return table
+    .filter(({ name }) => name !== layer.name && !layer.mayImport.includes(name))
+    // The pattern of a folder would also match a layer inside it that is allowed.
+    .filter(({ name }) => !layer.mayImport.some((allowed) => allowed.startsWith(`${name}/`)))
+    .flatMap(({ name }) => {
+      const [, up = "", down = ""] = /^((?:\.\.\/)*)(.*)$/.exec(posix.relative(folderOf(layer), name)) ?? [];
+      if (down === "" || down === "..") return [];
+      const steps = up.length / "../".length;
+      const start = steps === 0 ? "\\./" : `(?:\\.\\./){${steps},}`;
+      const message = `${layer.name} may not import ${name}; test/tidy/layers.ts says what it may.`;
+      return [{ regex: `^${start}${down.replaceAll(".", "\\.")}[./]`, message }];
+    });
 }
 
 /** The files of `layer`, as globs for an override. */

@@ -181,7 +181,8 @@ async function* streamed(
 ): AsyncGenerator<Uint8Array> {
   type Streaming = (request: object, metadata: Metadata) => ClientReadableStream<object>;
   const api = context.peers.connection(self)?.api as unknown as
-    Readonly<Record<string, Streaming>> | undefined;
+    | Readonly<Record<string, Streaming>>
+    | undefined;
   const call = api?.[methodName(name)]?.(request, forwardedFor(holder));
   if (call === undefined) throw new Error(`this daemon cannot call its own ${name}`);
   const hangUp = (): void => call.cancel();

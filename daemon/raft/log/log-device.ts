@@ -5,7 +5,8 @@ export interface LogDevice {
 }
 
 export type Operation =
-  { readonly type: "put"; key: Buffer; value: Buffer } | { readonly type: "del"; key: Buffer };
+  | { readonly type: "put"; key: Buffer; value: Buffer }
+  | { readonly type: "del"; key: Buffer };
 
 export interface KeyRange {
   readonly gte: Buffer;

@@ -61,7 +61,8 @@ export const NO_RECORDS: RecordTotals = { count: 0, sum: 0 };
 
 /** The contents of a record, or what is wrong with it. */
 export type Decoded<T> =
-  { readonly ok: true; readonly value: T } | { readonly ok: false; readonly fault: string };
+  | { readonly ok: true; readonly value: T }
+  | { readonly ok: false; readonly fault: string };
 
 export interface StoredEntry {
   readonly entry: Entry;

@@ -25,14 +25,11 @@ async function run(properties: object) {
   return mesh.client.wait(await mesh.submit({ ...job, ...properties }));
 }
 
-it.concurrent(
-  "a quiet installation outlasts the idle limit and the job's time, as does one that waits for it",
-  async () => {
-    const setup = "sleep 1\n".repeat(50);
-    const jobs = await Promise.all([run({ setup }), run({ setup })]);
-    expect(jobs.map(({ state, reason }) => state + reason)).toEqual(["succeeded", "succeeded"]);
-  },
-);
+it.concurrent("a quiet installation outlasts the idle limit and the job's time, as does one that waits for it", async () => {
+  const setup = "sleep 1\n".repeat(50);
+  const jobs = await Promise.all([run({ setup }), run({ setup })]);
+  expect(jobs.map(({ state, reason }) => state + reason)).toEqual(["succeeded", "succeeded"]);
+});
 
 it.concurrent.for([
   [{ setup: "sleep 600" }, "cancelled", "limits.idle"],

@@ -23,7 +23,8 @@ interface Renaming {
 }
 
 type Open =
-  { readonly kind: "file"; readonly file: File } | { readonly kind: "folder"; readonly path: string };
+  | { readonly kind: "file"; readonly file: File }
+  | { readonly kind: "folder"; readonly path: string };
 
 const SLOW_FSYNC_MS_MAX = 2_000;
 

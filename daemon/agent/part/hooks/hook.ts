@@ -43,7 +43,8 @@ export function hasFilledDisk(
 
 /** A hook, or several of them in an order. */
 export type Step =
-  PreparationHook | { readonly order: "inTurn" | "together"; readonly steps: readonly Step[] };
+  | PreparationHook
+  | { readonly order: "inTurn" | "together"; readonly steps: readonly Step[] };
 
 /** Each begins when the one before is done. */
 export function inTurn(...steps: readonly Step[]): Step {
