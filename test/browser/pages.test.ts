@@ -1,65 +1,14 @@
 // Needs: chromium, python
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
-import { chartCases } from "./cases/charts.ts";
+import { accessibilityCases } from "./cases/accessibility.ts";
 import { downloadCases } from "./cases/downloads.ts";
-import { fleetCases } from "./cases/fleet.ts";
 import { jobCases } from "./cases/job.ts";
-import { listCases } from "./cases/lists.ts";
-import { numberCases } from "./cases/numbers.ts";
-import { navigationCases } from "./cases/navigation.ts";
 import { browser, cli, faultsOf, hostile, link, mesh, submit, task } from "./site.ts";
-import { storageCases } from "./cases/storage.ts";
 
-/** What each page has to show, by its place. */
-const pages = {
-  "": "of 4 GPUs in use",
-  jobs: "1 CPU slot each",
-  "job/1": "loss=1",
-  "job/2": "Nodes considered",
-  "node/n1": "node n1 takes jobs",
-  "pool/default": "take jobs",
-  "sweep/3": "0.01",
-  nodes: "draining",
-  pools: "joined by hand",
-  usage: "By week",
-  storage: "Workspaces",
-  events: "of the newest",
-  settings: "Your role",
-  "compare?jobs=1,2": "Differences",
-  "search?q=n": "train",
-};
-
-describe.each(["light", "dark"] as const)("in %s colours", (colorScheme) => {
-  it.each([
-    ["a desk", { width: 1280, height: 800 }],
-    ["a phone", { width: 390, height: 844 }],
-  ])("each page is whole and accessible on %s", async (_, viewport) => {
-    const context = await browser.newContext({ viewport, colorScheme });
-    const page = await context.newPage();
-    const troubles: string[] = [];
-    page.on("pageerror", (error) => troubles.push(error.message));
-    page.on("console", (message) => message.type() === "error" && troubles.push(message.text()));
-    page.on("dialog", (dialog) => (troubles.push(`dialog ${dialog.message()}`), void dialog.dismiss()));
-    await page.goto(link);
-    for (const [place, text] of Object.entries(pages)) {
-      await page.evaluate(`location.hash = "#/${place}"`);
-      await page.getByText(text).first().waitFor();
-      for (const fault of await faultsOf(page)) troubles.push(`${place}: ${fault}`);
-    }
-    expect(troubles).toEqual([]);
-    await context.close();
-  });
-});
-
-describe("navigation", navigationCases);
-describe("fleet", fleetCases);
+describe("colours", () => accessibilityCases({ desk: "light", phone: "dark" }));
 describe("job", jobCases);
 describe("downloads", () => downloadCases(1));
-describe("lists", listCases);
-describe("numbers", numberCases);
-describe("charts", chartCases);
-describe("storage", storageCases);
 
 it("the HTTPS port shows the page to those who have a token, with the buttons of its role", async () => {
   const { url, token } = await mesh.client.createApiToken("viewer", { role: "reader" });

@@ -15,7 +15,7 @@ import { cliProgram } from "../../package/programs.fixture.ts";
 import { launchChromium } from "./chromium.ts";
 import { startDashboard, type Dashboard } from "./dashboard.ts";
 
-// The mesh and the browser of pages.test.ts and of the files in cases/, which it imports. Job 1 runs on the two GPUs of one
+// The mesh and the browser of pages.test.ts, pages.long.test.ts and the files in cases/. Job 1 runs on the two GPUs of one
 // node, job 2 waits for both nodes, and 3 is a sweep. A case leaves these alone, and ends the jobs that it submits.
 
 export const hostile = "<img src=x onerror=alert(1)><script>alert(2)</script>";

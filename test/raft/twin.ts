@@ -187,7 +187,7 @@ export class Twin {
     return { effects, ready, written, applied };
   }
 
-  /** Makes up for the two faults of the old core that differential.test.ts shows. */
+  /** Makes up for the two faults of the old core that differential.long.test.ts shows. */
   #stepOld(received: Message): void {
     if (received.term === 0 && received.type !== "MsgReadIndex") return;
     this.#tolerate(() => this.node.step(this.#old.message(received)));

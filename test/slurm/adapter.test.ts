@@ -7,7 +7,7 @@ import { afterAll, beforeAll, beforeEach, expect, it } from "vitest";
 import { TestMesh } from "../harness/test-mesh.ts";
 import { cliProgram } from "../../package/programs.fixture.ts";
 
-// The behaviour that Slurm cannot show. scripts.test.ts compares the rest with it.
+// The behaviour that Slurm cannot show. scripts.long.test.ts compares the rest with it.
 
 const TOKEN = randomUUID();
 const POLL = { timeout: 90_000, interval: 200 };

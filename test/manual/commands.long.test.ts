@@ -133,7 +133,7 @@ const refusals: readonly (readonly [RegExp, RegExp])[] = [
   [/job test-resume/, /has no checkpoint directory/],
   [/--resume-from s3/, /cannot resume from s3/],
   [/job export 12$/, /has no export to try again/],
-  // test/cluster/storage/hub.ci.test.ts has a hub.
+  // test/cluster/storage/hub.long.test.ts has a hub.
   [/hf:\/\//, /cannot reach 127\.0\.0\.1:1/],
   [/--data mnist:/, /no data set mnist/],
   [/resubmit-failed/, /no trial of sweep \d+ has failed/],
