@@ -16,6 +16,7 @@ const PROJECT = "test/{tidy,docs}.test.ts";
 const SMOKE = "test/cluster/{jobs/demo,storage/checkpoints}.test.ts";
 const LAUNCHERS = "test/cluster/**/*.{mpi,torch}.test.ts";
 const STOPS_SAMPLE = "test/stops/**/sample.ci.test.ts";
+const OFFLINE = "test/{manual/commands,cluster/storage/hub}.long.test.ts";
 /** The files that call `borrowMesh`. */
 const SHARED_MESH = [
   "test/cluster/jobs/bad-commands.test.ts",
@@ -73,7 +74,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     include: [
       ...UNIT_FOLDERS.map((folder) => `${folder}/*.ci.test.ts`),
       TIMERS,
-      "test/{admission,raft,harness}/**/*.test.ts",
+      "test/{admission,harness}/**/*.test.ts",
     ],
     exclude: [LONG, STOPS_SAMPLE],
     workers: 2,
@@ -190,10 +191,20 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     name: "variants",
     stage: "long",
     include: [`${CODE_FOLDERS}/${LONG}`, `test/${LONG}`, STORAGE],
-    exclude: ["test/pairs/**", JOURNEY_FOLDERS],
+    exclude: ["test/pairs/**", JOURNEY_FOLDERS, OFFLINE],
     unitsAtOnce: 1,
     testTimeoutMs: 600_000,
     limitMinutes: 22,
+  },
+  // Variants in which a bug could reach a real server. With `cores`, a unit gets a network that leads nowhere.
+  {
+    name: "offline",
+    stage: "long",
+    include: [OFFLINE],
+    unitsAtOnce: 1,
+    cores: 1,
+    testTimeoutMs: 600_000,
+    limitMinutes: 30,
   },
 ];
 
