@@ -51,9 +51,9 @@ it.concurrent.for([
   const said = await transcript(`
     id=$(gpumesh run -d --upload --slots 1 -- 'mkdir out; ${save}' 2>/dev/null)
     until gpumesh job files $id | grep -q rank1; do sleep 0.2; done
-    gpumesh job files get $id out; echo "exit $?"; find job-$id -name rank2.pt; gpumesh job cancel $id`);
+    gpumesh job files get $id out; echo "exit $?"; find job-$id -name '*.pt' -printf '%f\\n' | sort; gpumesh job cancel $id`);
   // On a slow machine the download begins so late that it sees the end of the one save that has one.
-  expect(said).toMatch(/still saving .*\nexit 1\n|exit 0\n\S+\/rank2\.pt\n/s);
+  expect(said).toMatch(/still saving .*\nexit 1\n|exit 0\nlast\.pt\nrank1\.pt\nrank2\.pt\n/s);
 });
 
 it.concurrent.for([
