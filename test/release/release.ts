@@ -1,6 +1,8 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, symlinkSync } from "node:fs";
+import { mkdirSync, mkdtempDisposableSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type * as Bundle from "../../package/bundle.ts";
 import { cliProgram, daemonProgram } from "../../package/programs.fixture.ts";
 import { Versions } from "../harness/versions.ts";
 import { RELEASED_COMMITS, repositoryRoot } from "../machine.ts";
@@ -38,4 +40,13 @@ export function installRelease(folder: string, version: Release): void {
   });
   execFileSync("tar", ["-x", "-C", folder], { input: archive });
   symlinkSync(join(repositoryRoot, "node_modules"), join(folder, "node_modules"));
+}
+
+/** Installs the last release bundled, as its archive has it. From its sources, each start takes several seconds more. */
+export async function bundleLastRelease(folder: string): Promise<void> {
+  using scratch = mkdtempDisposableSync(join(tmpdir(), "gm-release-"));
+  const sources = join(scratch.path, LAST_RELEASE);
+  installRelease(sources, LAST_RELEASE);
+  const { writeBundle } = (await import(join(sources, "package/bundle.ts"))) as typeof Bundle;
+  await writeBundle(folder);
 }

@@ -8,14 +8,14 @@ import type * as Client from "../../cli/client/client.ts";
 import { install } from "../harness/install.ts";
 import { TestMesh } from "../harness/test-mesh.ts";
 import { Versions } from "../harness/versions.ts";
-import { installRelease, LAST_RELEASE as released } from "./release.ts";
+import { bundleLastRelease, LAST_RELEASE as released } from "./release.ts";
 import { command, storeRecords } from "./stored-records.ts";
 
 const names = ["n1", "n2", "n3"];
 const present = "present";
 const clientProgram = join(import.meta.dirname, "client-program.ts");
 const versions = new Versions();
-const clientPath = join(versions.folder(released), "cli/client/client.ts");
+const clientPath = join(versions.folder(released), "cli/client/main.js");
 let mesh: TestMesh;
 /** The client of the released version, with the context that its `init` made. */
 let user: Client.Mesh;
@@ -76,7 +76,7 @@ it("a rolling upgrade keeps jobs, client programs and stored data, and can be ro
 });
 
 async function start(): Promise<void> {
-  installRelease(versions.folder(released), released);
+  await bundleLastRelease(versions.folder(released));
   install(versions.folder(present), present);
   for (const name of names) versions.choose(name, released);
   const program = (number: number): string => versions.program(`n${number}`);
