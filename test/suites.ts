@@ -11,7 +11,7 @@ const VOLUMES = "{daemon,test}/**/*.volumes.test.ts";
 const STORAGE = "{daemon,test}/**/*.storage.test.ts";
 /** They count all timers of their process, so they cannot share it with what other files have left running. */
 const TIMERS = "daemon/**/*.timers.test.ts";
-const HISTORIES = "{state,scheduler}/**/*.{histories,forecast}.test.ts";
+const HISTORIES = "{state,scheduler}/**/*.histories.test.ts";
 const PROJECT = "test/{tidy,docs}.test.ts";
 const SMOKE = "test/cluster/{jobs/demo,storage/checkpoints}.test.ts";
 const LAUNCHERS = "test/cluster/**/*.{mpi,torch}.test.ts";
