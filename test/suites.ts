@@ -16,7 +16,7 @@ const PROJECT = "test/{tidy,docs}.test.ts";
 const SMOKE = "test/cluster/{jobs/demo,storage/checkpoints}.test.ts";
 const LAUNCHERS = "test/cluster/**/*.{mpi,torch}.test.ts";
 const STOPS_SAMPLE = "test/stops/**/sample.ci.test.ts";
-const OFFLINE = "test/{manual/commands,cluster/storage/hub}.long.test.ts";
+const OFFLINE = "test/{manual/commands,cluster/storage/hub,browser/*}.long.test.ts";
 /** The files that call `borrowMesh`. */
 const SHARED_MESH = [
   "test/cluster/jobs/bad-commands.test.ts",
@@ -196,7 +196,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     testTimeoutMs: 600_000,
     limitMinutes: 22,
   },
-  // Variants in which a bug could reach a real server. With `cores`, a unit gets a network that leads nowhere.
+  // Variants in which a bug or the browser could reach a real server. With `cores`, a unit of root gets a network that leads nowhere.
   {
     name: "offline",
     stage: "long",

@@ -42,7 +42,7 @@ export function installRelease(folder: string, version: Release): void {
   symlinkSync(join(repositoryRoot, "node_modules"), join(folder, "node_modules"));
 }
 
-/** Installs the last release bundled, as its archive has it. From its sources, each start takes several seconds more. */
+/** Bundles the last release with this checkout's npm packages. From its sources, each start takes several seconds more. */
 export async function bundleLastRelease(folder: string): Promise<void> {
   using scratch = mkdtempDisposableSync(join(tmpdir(), "gm-release-"));
   const sources = join(scratch.path, LAST_RELEASE);
