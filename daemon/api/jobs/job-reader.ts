@@ -24,6 +24,8 @@ import type { Neighbours } from "./locate-files.ts";
 import { readMaskedFile, readUnlessSecret } from "./masked-output.ts";
 
 const NONE: MaskedValues = { credentials: [], others: [] };
+/** The call shares its connection with other readers' files, and may wait behind them. */
+const ASK_MS_MAX = 60_000;
 
 /** What a caller gets of a job's logs and files. Every call that serves them goes by it. */
 export class JobReader {
@@ -69,7 +71,8 @@ export class JobReader {
     if (this.#isOwn) return NONE;
     const [neighbours, id] = [this.#neighbours, Number(this.job.id)];
     try {
-      return await askLeader(neighbours, neighbours.leaderName(), "peer.getMaskedValues", { jobId: id });
+      const leader = neighbours.leaderName();
+      return await askLeader(neighbours, leader, "peer.getMaskedValues", { jobId: id }, ASK_MS_MAX);
     } catch (error) {
       if (callErrorOf(error).code !== status.UNIMPLEMENTED) throw error;
       const spec = parseJobSpec(this.job.specJson ?? "");

@@ -13,8 +13,9 @@ export function askLeader<Name extends keyof MemberCalls>(
   leader: string | null,
   name: Name,
   request: RequestOf<MemberCalls[Name]>,
+  timeoutMs = TIMEOUT_MS,
 ): Promise<ReplyOf<MemberCalls[Name]>> {
-  return new LeaderClient(peers, () => leader).call(TIMEOUT_MS, name, request).catch((error: unknown) => {
+  return new LeaderClient(peers, () => leader).call(timeoutMs, name, request).catch((error: unknown) => {
     throw error instanceof NoLeader
       ? new CallError(status.UNAVAILABLE, "the mesh has no leader at the moment; try again shortly")
       : callErrorOf(error);
