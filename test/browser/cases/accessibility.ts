@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { browser, faultsOf, link } from "../site.ts";
 
-/** What each page has to show, by its place. */
+/** What each page has to show, by its route. */
 const pages = {
   "": "of 4 GPUs in use",
   jobs: "1 CPU slot each",
@@ -35,10 +35,10 @@ export function accessibilityCases(colorSchemes: Record<keyof typeof VIEWPORTS, 
     page.on("console", (message) => message.type() === "error" && troubles.push(message.text()));
     page.on("dialog", (dialog) => (troubles.push(`dialog ${dialog.message()}`), void dialog.dismiss()));
     await page.goto(link);
-    for (const [place, text] of Object.entries(pages)) {
-      await page.evaluate(`location.hash = "#/${place}"`);
+    for (const [route, text] of Object.entries(pages)) {
+      await page.evaluate(`location.hash = "#/${route}"`);
       await page.getByText(text).first().waitFor();
-      for (const fault of await faultsOf(page)) troubles.push(`${place}: ${fault}`);
+      for (const fault of await faultsOf(page)) troubles.push(`${route}: ${fault}`);
     }
     expect(troubles).toEqual([]);
     await context.close();
