@@ -24,8 +24,8 @@ import type { Neighbours } from "./locate-files.ts";
 import { readMaskedFile, readUnlessSecret } from "./masked-output.ts";
 
 const NONE: MaskedValues = { credentials: [], others: [] };
-/** The call shares its connection with other readers' files, and may wait behind them. */
-const ASK_MS_MAX = 60_000;
+/** The call may wait behind other readers' files on its connection. The HTTPS port drops a reader after 30 s of silence. */
+const ASK_MS_MAX = 25_000;
 
 /** What a caller gets of a job's logs and files. Every call that serves them goes by it. */
 export class JobReader {
