@@ -10,23 +10,31 @@ import type { Unit } from "./suite.ts";
 /** No file imports them, and every test depends on them. */
 const SETTINGS = ["package.json", "package-lock.json", "vitest.config.ts"];
 
-/**
- * The units that check the files that differ from the commit: the static checks, the changed tests, and the unit tests in those
- * files' folders.
- *
- * @param withDependents adds the checks of layers and manual, the unit tests that depend on those files, and for a change to the daemon the meshes of `npm test`
- */
-export function unitsForChange(commit: string, withDependents: boolean): readonly Unit[] {
+/** The files that differ from the commit, with deleted and new ones. */
+export function listChanges(commit: string): readonly string[] {
   const git = (...words: readonly string[]): readonly string[] =>
     execFileSync("git", words, { cwd: repositoryRoot, encoding: "utf8" }).split("\0").slice(0, -1);
-  const changed = [
+  return [
     ...git("diff", "-z", "--name-only", "--no-renames", commit),
     ...git("ls-files", "-z", "--others", "--exclude-standard"),
   ];
+}
+
+/**
+ * The units that check the changed files: the static checks, the changed tests of CI, and the unit tests in those files' folders.
+ *
+ * @param withDependents adds the checks of layers and manual, the affected tests of all stages, and for a change to the daemon the meshes of `npm test`
+ */
+export function unitsForChange(changed: readonly string[], withDependents: boolean): readonly Unit[] {
   const present = changed.filter((path) => existsSync(join(repositoryRoot, path)));
-  const dependents = withDependents
-    ? findDependents(readProject(repositoryRoot), changed)
-    : new Set<string>();
+  const project = withDependents ? readProject(repositoryRoot) : [];
+  const dependents = findDependents(project, changed);
+  // Through its daemons, a test in test/ depends on all of the product. So only what the test's own code uses counts.
+  const testCode = project.filter(({ path }) => isTestCode(path));
+  const affected = [
+    ...findDependents(testCode, changed),
+    ...[...dependents].filter((path) => !isTestCode(path)),
+  ];
   const affectsAll = withDependents && changed.some((path) => SETTINGS.includes(path));
   const hasScripts = present.some((path) => !/\.(?:ts|md|json|proto)$/.test(path));
   return [
@@ -34,11 +42,11 @@ export function unitsForChange(commit: string, withDependents: boolean): readonl
     ...(hasScripts ? unitsOf(program("scripts", "test", "check:scripts", [], 3, ["linters"])) : []),
     ...testSuites.flatMap((suite) => {
       const isUnit = suite.name === "unit" || (suite.name === "slow-unit" && withDependents);
-      const isWhole = affectsAll || (!isUnit && dependents.has("daemon/main.js"));
+      const isWhole = affectsAll || (withDependents && !isUnit && dependents.has("daemon/main.js"));
       if ((suite.name === "project" && withDependents) || (suite.stage === "test" && isWhole))
         return unitsOf(suite);
-      if (suite.stage === "long") return [];
-      const chosen = isUnit ? [...findNeighbours(testFiles(suite), changed), ...dependents] : changed;
+      if (suite.stage === "long" && !withDependents) return [];
+      const chosen = isUnit ? [...findNeighbours(testFiles(suite), changed), ...dependents] : affected;
       return unitsOf(suite, new Set(chosen));
     }),
   ];
@@ -72,4 +80,8 @@ export function findDependents(
     for (const name of path.endsWith(".ts") ? [path] : [path, basename(path)])
       for (const { user } of users.get(name) ?? []) found.add(user);
   return found;
+}
+
+function isTestCode(path: string): boolean {
+  return path.startsWith("test/");
 }

@@ -2,7 +2,7 @@ import { relative, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { isNeed, repositoryRoot } from "../machine.ts";
 import { suites, testSuites } from "../suites.ts";
-import { unitsForChange } from "./affected.ts";
+import { listChanges, unitsForChange } from "./affected.ts";
 import { testFiles, unitsOf } from "./selection.ts";
 import type { Need, Unit } from "./suite.ts";
 
@@ -65,7 +65,7 @@ export function parseRequest(args: readonly string[]): Request {
     throw new UsageError("Give only one of these: paths, --only, --changed.");
 
   const choose = (): readonly Unit[] => {
-    if (options.changed) return unitsForChange(options.since, options.affected);
+    if (options.changed) return unitsForChange(listChanges(options.since), options.affected);
     if (options.only !== undefined) return options.only.split(",").flatMap(unitsOfSuite);
     return isNamed ? unitsOfPaths(paths) : unitsOfStage(options.stage);
   };
