@@ -1,3 +1,4 @@
+import { spawnSync } from "node:child_process";
 import { cpus } from "node:os";
 import { join } from "node:path";
 import { repositoryRoot, whyNot } from "./machine.ts";
@@ -20,6 +21,7 @@ try {
   if (request.wantsBundle) await packPrograms();
   process.exitCode = await runRequest(request, {
     whyNot,
+    hasMicromamba: () => spawnSync("micromamba", ["--version"]).status === 0,
     runUnit,
     busySeconds,
     describeSource: () => describeSource(repositoryRoot),

@@ -11,8 +11,10 @@ export interface Request {
   readonly units: readonly Unit[];
   /** Whether a skipped file or program is a failure. */
   readonly forbidsSkips: boolean;
-  /** Whether a skip for lack of this need is a failure. */
-  readonly isRequired: (need: Need) => boolean;
+  /** A skip for lack of one of these is a failure. */
+  readonly required: readonly Need[];
+  /** Whether root must also meet every other need that test/set-up.sh can meet. */
+  readonly isStrict: boolean;
   readonly isSlice: boolean;
   readonly tallyFile: string | undefined;
   readonly wantsBundle: boolean;
@@ -29,8 +31,8 @@ export class UsageError extends Error {}
  *   --only A,B      these suites, of any stage; a skipped file is a failure
  *   PATH...         these test files or folders, of any stage; a skipped file is a failure
  *   --allow-skips   with --only or PATH, only list the skipped files
- *   --require A,B   a file that is skipped for one of these needs, or with `all` for any, is a failure
- *   --optional A,B  the exceptions from --require all
+ *   --require A,B   a file that is skipped for one of these needs is a failure
+ *   --strict        as root, a file that is skipped for a need that test/set-up.sh can meet is a failure
  *   --changed       the static checks, and the tests beside the files that differ from HEAD, or from --since COMMIT
  *   --affected      with --changed, also the tests that depend on those files
  *   --shard K/N     only the share of one of N machines
@@ -48,7 +50,7 @@ export function parseRequest(args: readonly string[]): Request {
       only: { type: "string" },
       "allow-skips": { type: "boolean", default: false },
       require: { type: "string", multiple: true, default: [] },
-      optional: { type: "string", multiple: true, default: [] },
+      strict: { type: "boolean", default: false },
       changed: { type: "boolean", default: false },
       affected: { type: "boolean", default: false },
       since: { type: "string", default: "HEAD" },
@@ -72,15 +74,13 @@ export function parseRequest(args: readonly string[]): Request {
   const units = takeShard(choose(), options.shard);
   if (isNamed && units.length === 0)
     throw new UsageError(`--shard ${options.shard} has none of the named tests.`);
-  const requiresAll = options.require.includes("all");
-  const required = parseNeeds(options.require.filter((list) => list !== "all"));
-  const optional = parseNeeds(options.optional);
   // A few unit tests end sooner than the bundle is made.
   const isQuickLoop = options.changed && !options.affected;
   return {
     units,
     forbidsSkips: isNamed && !options["allow-skips"],
-    isRequired: (need) => required.includes(need) || (requiresAll && !optional.includes(need)),
+    required: parseNeeds(options.require),
+    isStrict: options.strict,
     isSlice: options.slice && !isNamed && !options.changed,
     tallyFile: options.tally,
     wantsBundle: !isQuickLoop && units.some(({ suite }) => suite.kind === "tests"),

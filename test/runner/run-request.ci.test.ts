@@ -2,16 +2,19 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import packageJson from "../../package.json" with { type: "json" };
 import { readNeeds } from "./needs.ts";
 import { EMPTY_OUTCOME } from "./outcome.ts";
 import { parseRequest } from "./request.ts";
-import { LONG_TIMES, runRequest, SLICE_TALLY, type Machine } from "./run-request.ts";
+import { LONG_TIMES, runRequest, SLICE_MINUTES, SLICE_TALLY, type Machine } from "./run-request.ts";
 import type { Need } from "./suite.ts";
 import { writeTally } from "./tally.ts";
 
 const PLAIN_FILE = "test/cluster/damage/all-files.long.test.ts";
 const TORCH_FILE = "test/cluster/jobs/examples.torch.test.ts";
-const LONG = ["--stage", "long", "--slice"];
+const DOCKER_FILE = "test/cluster/jobs/map.docker.long.test.ts";
+/** What `npm run test:long` passes to the runner. */
+const LONG = packageJson.scripts["test:long"].replace(/.*run\.ts /, "").split(" ");
 
 let folder = "";
 beforeEach(() => {
@@ -32,21 +35,14 @@ describe("skips", () => {
     });
   });
 
-  it.each([
-    TORCH_FILE,
-    "--only jobs",
-    "--stage ci --require torch",
-    "--stage ci --require all --optional mpi",
-  ])("%s fails without PyTorch", async (line) => {
-    const { code, output } = await run(line.split(" "), without("torch"));
-    expect(output).toContain(`${TORCH_FILE} failed: cannot run here: no torch`);
-    expect(code).toBe(1);
-  });
-
-  it("passes without an optional need", async () => {
-    const args = ["--stage", "ci", "--require", "all", "--optional", "torch"];
-    expect(await run(args, without("torch"))).toMatchObject({ code: 0 });
-  });
+  it.each([TORCH_FILE, "--only jobs", "--stage ci --require torch", "--stage ci --strict"])(
+    "%s fails without PyTorch",
+    async (line) => {
+      const { code, output } = await run(line.split(" "), without("torch"));
+      expect(output).toContain(`${TORCH_FILE} failed: cannot run here: no torch`);
+      expect(code).toBe(1);
+    },
+  );
 
   it("refuses a shard without any of the named files", () => {
     expect(() => parseRequest([PLAIN_FILE, "--shard", "2/4"])).toThrow("none of the named tests");
@@ -82,6 +78,31 @@ describe("skips", () => {
   });
 });
 
+describe("test:long", () => {
+  it("fails for a skipped file", async () => {
+    const { code, output } = await run(LONG, without("docker"));
+    expect(output).toContain(`${DOCKER_FILE} failed: cannot run here: no docker`);
+    expect(code).toBe(1);
+  });
+
+  it("only lists that file for another user than root", async () => {
+    const { code, output } = await run(LONG, without("root", "docker"));
+    expect(output).toMatch(new RegExp(`no docker: .*${DOCKER_FILE}`));
+    expect(code).toBe(0);
+  });
+
+  it("passes without the public test data", async () => {
+    expect(await run(LONG, without("shared data", "prepared data"))).toMatchObject({ code: 0 });
+  });
+
+  it("passes without a conda environment only if micromamba is missing too", async () => {
+    expect(await run(LONG, { ...without("frameworks"), hasMicromamba: () => false })).toMatchObject({
+      code: 0,
+    });
+    expect(await run(LONG, without("frameworks"))).toMatchObject({ code: 1 });
+  });
+});
+
 describe("the slices' tally", () => {
   it("spares the next slice of its source the units that have run", async () => {
     const file = tallyOf("new");
@@ -91,11 +112,15 @@ describe("the slices' tally", () => {
     expect(existsSync(file)).toBe(false);
   });
 
-  it("does not spare it a unit that was skipped", async () => {
-    writeTally(join(folder, SLICE_TALLY), "new", {
-      [PLAIN_FILE]: { ...EMPTY_OUTCOME, unmetNeeds: ["no gcc"] },
-    });
-    expect((await run(LONG)).ran).toContain(PLAIN_FILE);
+  it("does not spare it a unit that was skipped, and forgets that failure", async () => {
+    const runUnit: Machine["runUnit"] = () => {
+      vi.advanceTimersByTime(SLICE_MINUTES * 60_000);
+      return Promise.resolve({ ...EMPTY_OUTCOME, passed: 1 });
+    };
+    expect(await run(LONG, { ...without("docker"), runUnit })).toMatchObject({ code: 3 });
+    const { code, ran } = await run(LONG);
+    expect(ran).toContain(DOCKER_FILE);
+    expect(code).toBe(0);
   });
 
   it("does not count for another source", async () => {
@@ -132,6 +157,7 @@ async function run(args: readonly string[], machine: Partial<Machine> = {}) {
       ran.push(name);
       return Promise.resolve({ ...EMPTY_OUTCOME, passed: 1 });
     },
+    hasMicromamba: () => true,
     busySeconds: () => 0,
     describeSource: () => "new",
     recordsFolder: folder,
@@ -142,8 +168,8 @@ async function run(args: readonly string[], machine: Partial<Machine> = {}) {
   return { code, ran, output: lines.join("\n") };
 }
 
-function without(missing: Need): Partial<Machine> {
-  return { whyNot: (need) => (need === missing ? `no ${need}` : undefined) };
+function without(...missing: readonly Need[]): Partial<Machine> {
+  return { whyNot: (need) => (missing.includes(need) ? `no ${need}` : undefined) };
 }
 
 function tallyOf(source: string): string {

@@ -1,7 +1,7 @@
 import { appendFileSync, mkdirSync, rmSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
-import { readNeeds } from "./needs.ts";
+import { canSetUp, readNeeds } from "./needs.ts";
 import { addFaults, EMPTY_OUTCOME, type Outcome } from "./outcome.ts";
 import { runQueue, type Queued } from "./queue.ts";
 import type { Request } from "./request.ts";
@@ -21,6 +21,7 @@ const EXIT_UNFINISHED = 3;
 
 export interface Machine {
   readonly whyNot: (need: Need) => string | undefined;
+  readonly hasMicromamba: () => boolean;
   readonly runUnit: (unit: Unit, options: RunOptions) => Promise<Outcome>;
   readonly busySeconds: () => number;
   readonly describeSource: () => string;
@@ -95,15 +96,22 @@ class Run {
 
   /** Whether the machine meets the needs of a file or program. If not, records the skip or the failure. */
   #admit(name: string, needs: readonly Need[]): boolean {
-    const { forbidsSkips, isRequired } = this.#request;
     const { whyNot } = this.#machine;
     const unmet = needs.filter((need) => whyNot(need) !== undefined);
     if (unmet.length === 0) return true;
     const reasons = unmet.flatMap((need) => whyNot(need) ?? []);
-    const mustRun = forbidsSkips || unmet.some(isRequired);
-    if (mustRun) this.#record(name, addFaults(EMPTY_OUTCOME, [`cannot run here: ${reasons.join("; ")}`]));
-    else this.#record(name, { ...EMPTY_OUTCOME, unmetNeeds: reasons });
+    const mustRun = this.#request.forbidsSkips || unmet.some((need) => this.#isRequired(need));
+    const faults = mustRun ? [`cannot run here: ${reasons.join("; ")}`] : [];
+    this.#record(name, addFaults({ ...EMPTY_OUTCOME, unmetNeeds: reasons }, faults));
     return false;
+  }
+
+  #isRequired(need: Need): boolean {
+    const { required, isStrict } = this.#request;
+    const { whyNot, hasMicromamba } = this.#machine;
+    if (required.includes(need)) return true;
+    // The set-up goes on after a failed download, which must not pass for a green run.
+    return isStrict && whyNot("root") === undefined && canSetUp(need, hasMicromamba);
   }
 
   /** Returns the number of units for which the slice had no time. */
