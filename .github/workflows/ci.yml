@@ -21,7 +21,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        shard: [1/4, 2/4, 3/4, 4/4]
+        shard: [1/8, 2/8, 3/8, 4/8, 5/8, 6/8, 7/8, 8/8]
     container:
       # test/set-up.sh installs the packages of Debian 12. The tests make namespaces, mounts and cgroups.
       image: node:26-bookworm
@@ -40,7 +40,7 @@ jobs:
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - run: npm run fetch-data
       - if: github.event_name != 'schedule'
-        run: .ci/run --shard ${{ matrix.shard }}
+        run: SHARE=all .ci/run --shard ${{ matrix.shard }}
       - if: github.event_name == 'schedule'
         # Exit code 3 says that slices are left.
         run: until npm run test:long -- --shard ${{ matrix.shard }}; do [ $? = 3 ] || exit 1; done

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import packageJson from "../../package.json" with { type: "json" };
+import { SHARES } from "../shares.ts";
 import { readNeeds } from "./needs.ts";
 import { EMPTY_OUTCOME } from "./outcome.ts";
 import { parseRequest } from "./request.ts";
@@ -100,6 +101,39 @@ describe("test:long", () => {
       code: 0,
     });
     expect(await run(LONG, without("frameworks"))).toMatchObject({ code: 1 });
+  });
+});
+
+describe("shares", () => {
+  it("adds one to a stage, and nothing else", async () => {
+    const [stage, both] = [await run(["--stage", "ci"]), await run(["--stage", "ci", "--share", "2"])];
+    expect(both.ran.toSorted()).toEqual([...stage.ran, ...(SHARES[1] ?? [])].toSorted());
+  });
+
+  it("begins again with the first after the last", async () => {
+    const { ran } = await run(["--share", String(SHARES.length + 1)]);
+    expect(ran.toSorted()).toEqual(SHARES[0]?.toSorted());
+  });
+
+  it("gives each file of all shares to one shard", async () => {
+    const ran: string[] = [];
+    for (const shard of ["1/2", "2/2"]) ran.push(...(await run(["--share", "all", "--shard", shard])).ran);
+    expect(ran.toSorted()).toEqual(SHARES.flat().toSorted());
+  });
+
+  it("keeps every file off the network, unless it may have to fetch a host's packages", async () => {
+    const online: string[] = [];
+    const runUnit: Machine["runUnit"] = ({ name }, { isIsolated }) => {
+      if (!isIsolated) online.push(name);
+      return Promise.resolve({ ...EMPTY_OUTCOME, passed: 1 });
+    };
+    await run(["--share", "all"], { runUnit });
+    const withHosts = SHARES.flat().filter((file) => readNeeds(file).includes("debootstrap"));
+    expect(online.toSorted()).toEqual(withHosts.toSorted());
+  });
+
+  it.each(["0", "", "first"])("refuses the share '%s'", (name) => {
+    expect(() => parseRequest(["--share", name])).toThrow("give a number from 1, or all");
   });
 });
 
