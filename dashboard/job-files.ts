@@ -87,7 +87,7 @@ export class JobFiles {
       [...faults, ...reboots, ...this.#troubles.values()]
         .filter(Boolean)
         .map((line) => h("p", { role: "alert" }, line)),
-      files.length > 0 && table(columns, files.slice(0, ROWS_MAX)),
+      files.length > 0 && table(columns, files.slice(0, ROWS_MAX), { keyOf }),
       inPlace &&
         h(
           "p",
@@ -107,7 +107,7 @@ export class JobFiles {
       .map((file) =>
         h(
           "div",
-          { class: "list-tools" },
+          { class: "list-tools", key: keyOf(file) },
           this.#downloadButton(file),
           h("code", null, file.path),
           h("span", { class: "quiet" }, size(file.size)),
@@ -122,7 +122,7 @@ export class JobFiles {
   }
 
   #downloadButton(file: NodeFile): ComponentChild {
-    const key = `${file.node}/${file.path}`;
+    const key = keyOf(file);
     const progress = this.#downloads.get(key);
     if (progress !== undefined) return h("button", { disabled: true }, progress);
     const onClick = (): void => {
@@ -164,4 +164,8 @@ export class JobFiles {
     link.click();
     URL.revokeObjectURL(content);
   }
+}
+
+function keyOf({ node, path }: NodeFile): string {
+  return `${node}/${path}`;
 }

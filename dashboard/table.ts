@@ -16,7 +16,7 @@ interface Options<Item> {
   /** The order that the items are in; absent if users cannot change it. */
   readonly sort?: string;
   /** Keeps a row's focus and unfolded text with its item when rows move. */
-  readonly keyOf?: (item: Item) => number;
+  readonly keyOf?: (item: Item) => number | string;
 }
 
 /** A row for each item. On a phone, where the headings are hidden, each number and fact has its title. */

@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { buffer } from "node:stream/consumers";
@@ -68,6 +68,24 @@ export function downloadCases(rounds: number): void {
     expect(seen.filter((key) => !/: (?:whole|error)$/.test(key))).toEqual([]);
     for (const client of Object.keys(clients))
       expect(seen).toContainEqual(expect.stringMatching(`^${client}, .*: whole$`));
+  });
+
+  it("a focused button keeps its file when another file appears above it", async () => {
+    const go = join(makeFolder(), "go");
+    const id = await submitSaver(
+      `mkdir -p out; echo >out/b; until [ -e ${go} ]; do sleep 0.2; done; echo >out/a; exec sleep 600`,
+    );
+    await expect.poll(() => listPaths(id), PATIENT).toContain("code/out/b");
+    const page = await open(`job/${id}?tab=files`);
+    const buttonOf = (name: string) => page.getByRole("button", { name: `Download code/out/${name}` });
+    await buttonOf("b").focus();
+    writeFileSync(go, "");
+    await buttonOf("a").waitFor(PATIENT);
+    const [download] = await Promise.all([
+      page.waitForEvent("download", PATIENT),
+      page.keyboard.press("Enter"),
+    ]);
+    expect(download.suggestedFilename()).toBe("b");
   });
 
   it("a folder has the files of one save, and its log as far as it is", async () => {
