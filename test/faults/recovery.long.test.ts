@@ -31,8 +31,7 @@ async function joinNew(number: number): Promise<void> {
   const made = new TestDaemon({ name, address, folder, wrap: [], environment: {} });
   joined.push(made);
   const { token } = await mesh.client.createJoinToken();
-  const place = ["--data", folder, "--name", name, "--advertise", address, "--slots", "2"];
-  await made.run("join", token, "--no-start", ...place, "--context-dir", join(folder, "context"));
+  await made.join(token, "--slots", "2");
   await made.start();
 }
 

@@ -45,6 +45,23 @@ export class TestDaemon {
     this.folder = options.folder;
   }
 
+  /** Makes its data folder, as the first node of a new mesh. Returns the join token. */
+  async init(...options: readonly string[]): Promise<string> {
+    const words = [...this.#place(), ...options];
+    if (this.#isLikeThisProcess()) return (await import("./set-up-node.ts")).initHere(words);
+    const output = await this.run("init", "--no-start", ...words);
+    const [token] = /gpumesh1\/\S+/.exec(output) ?? [];
+    if (token === undefined) throw new Error(`gpumeshd init printed no join token: ${output}`);
+    return token;
+  }
+
+  /** Makes its data folder, as a further node of a mesh. The node's own client context goes there too. */
+  async join(token: string, ...options: readonly string[]): Promise<void> {
+    const words = [...this.#place(), "--context-dir", join(this.folder, "context"), ...options];
+    if (this.#isLikeThisProcess()) await (await import("./set-up-node.ts")).joinHere(token, words);
+    else await this.run("join", token, "--no-start", ...words);
+  }
+
   /** Runs the daemon's program with these arguments until it ends, and returns its output. Rejects if it fails. */
   async run(...words: readonly string[]): Promise<string> {
     const { code, output } = await this.attempt(...words);
@@ -191,6 +208,16 @@ export class TestDaemon {
     return readdirSync("/proc")
       .map(Number)
       .filter((pid) => pid > 0 && pid !== process.pid && pid !== this.pid && holds(pid));
+  }
+
+  #place(): readonly string[] {
+    return ["--data", this.folder, "--name", this.name, "--advertise", this.address];
+  }
+
+  /** Whether it has this process's version and network. Then `init` and `join` need no process of their own, which takes a second of CPU. */
+  #isLikeThisProcess(): boolean {
+    const { program = daemonProgram, wrap } = this.#options;
+    return program === daemonProgram && wrap.length === 0;
   }
 
   /** The name of the daemon's folder on tmpfs and of its cgroup; null before it is set up. */

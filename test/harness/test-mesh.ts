@@ -261,16 +261,10 @@ async function setUp(
     const slots = options.slots === undefined ? [] : ["--slots", String(options.slots)];
     const pool = options.pool === undefined ? [] : ["--pool", options.pool(number)];
     const labels = (options.labels ?? []).flatMap((label) => ["--label", label]);
-    const place = ["--no-start", "--data", daemon.folder, "--name", daemon.name];
     const spot = options.spot?.(number) === true ? ["--spot"] : [];
-    const common = [...place, "--advertise", daemon.address, ...slots, ...pool, ...spot, ...labels];
-    if (number === 1) {
-      const output = await daemon.run("init", ...common, "--context-dir", contextDir);
-      token = /gpumesh1\/\S+/.exec(output)?.[0] ?? "";
-    } else {
-      const joined = daemon.run("join", token, ...common, "--context-dir", join(daemon.folder, "context"));
-      await Promise.all([started, joined]);
-    }
+    const settings = [...slots, ...pool, ...spot, ...labels];
+    if (number === 1) token = await daemon.init(...settings, "--context-dir", contextDir);
+    else await Promise.all([started, daemon.join(token, ...settings)]);
     options.beforeStart?.(daemon);
     started = daemon.start();
     // The other daemons join through the first one.

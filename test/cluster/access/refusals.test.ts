@@ -175,8 +175,7 @@ describe("strangers and malformed requests", () => {
     const folder = join(mesh.dir, "other");
     const contextDir = join(folder, "context");
     const other = new TestDaemon({ name: "n1", address: "127.0.0.9:1", folder, wrap: [], environment: {} });
-    const place = ["--no-start", "--data", folder, "--name", "n1", "--advertise", other.address];
-    await other.run("init", ...place, "--context-dir", contextDir);
+    await other.init("--context-dir", contextDir);
     const context = await readContext(contextDir);
     rmSync(folder, { recursive: true });
     return { ...context, addresses: mesh.daemons.map(({ address }) => address) };

@@ -55,8 +55,7 @@ describe("a node that is removed from the mesh", () => {
     );
     const folder = join(mesh.dir, "new-node");
     newNode = new TestDaemon({ name, address, folder, wrap: [], environment: {} });
-    const place = ["--data", folder, "--context-dir", `${folder}-context`, "--no-start"];
-    await newNode.run("join", token, "--name", name, "--advertise", address, ...place);
+    await newNode.join(token);
     await newNode.start();
     await mesh.until(async () => {
       const node = (await mesh.client.nodes()).find((one) => one.name === name);
