@@ -20,7 +20,7 @@ export default defineConfig({
         // An agent would outlive its test.
         // A submit is refused if the test's nodes cannot use the developer's Python environment.
         env: { GPUMESH_AGENT: "off", VIRTUAL_ENV: "", CONDA_PREFIX: "" },
-        globalSetup: suite.sharesMesh ? ["test/harness/shared-mesh-setup.ts"] : [],
+        globalSetup: suite.sharedMesh === undefined ? [] : ["test/harness/shared-mesh-setup.ts"],
         pool: "forks",
         maxWorkers: suite.workers === "all cores" ? "100%" : (suite.workers ?? 1),
         isolate: suite.workers !== "all cores",

@@ -17,22 +17,27 @@ const SMOKE = "test/cluster/{jobs/demo,storage/checkpoints}.test.ts";
 const LAUNCHERS = "test/cluster/**/*.{mpi,torch}.test.ts";
 const STOPS_SAMPLE = "test/stops/**/sample.ci.test.ts";
 const OFFLINE = "test/{manual/commands,cluster/storage/hub,browser/*}.long.test.ts";
-/** The files that call `borrowMesh`. */
-const SHARED_MESH = [
+/** The files that call `borrowMesh`, and need no second node. */
+const ON_ONE_NODE = [
   "test/cluster/jobs/bad-commands.test.ts",
-  "test/cluster/jobs/checkout.ci.test.ts",
   "test/cluster/jobs/component-commands.ci.test.ts",
+  "test/cluster/jobs/downloads.ci.test.ts",
+  "test/cluster/jobs/rerun.ci.test.ts",
+  "test/cluster/jobs/sweep.test.ts",
+];
+/** The other files that call `borrowMesh`. */
+const ON_THREE_NODES = [
+  "test/cluster/jobs/checkout.ci.test.ts",
   "test/cluster/jobs/examples.torch.test.ts",
   "test/cluster/jobs/jobs.test.ts",
   "test/cluster/jobs/on-hang.ci.test.ts",
   "test/cluster/jobs/on-preempt.ci.test.ts",
   "test/cluster/jobs/pipeline.test.ts",
-  "test/cluster/jobs/rerun.ci.test.ts",
   "test/cluster/jobs/run-in.ci.test.ts",
   "test/cluster/jobs/ssh.test.ts",
   "test/cluster/jobs/stacks.test.ts",
-  "test/cluster/jobs/sweep.test.ts",
 ];
+const SHARED_MESH = [...ON_ONE_NODE, ...ON_THREE_NODES];
 
 const CODE_FOLDERS =
   "{model,state,jobfile,launch,migration,scheduler,daemon,dashboard,cli,package,proto,runtime,slurm,transfer}";
@@ -118,8 +123,18 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
   {
     name: "jobs",
     stage: "ci",
-    include: SHARED_MESH,
-    sharesMesh: true,
+    include: ON_THREE_NODES,
+    sharedMesh: { daemons: 3, slots: 2 },
+    cores: 0.3,
+    testTimeoutMs: 300_000,
+    limitMinutes: 30,
+  },
+  // The same on a single daemon, where a job costs least.
+  {
+    name: "one-node",
+    stage: "ci",
+    include: ON_ONE_NODE,
+    sharedMesh: { daemons: 1, slots: 4 },
     cores: 0.3,
     testTimeoutMs: 300_000,
     limitMinutes: 30,

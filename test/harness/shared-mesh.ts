@@ -2,8 +2,8 @@ import { afterAll, inject } from "vitest";
 import { TestMesh } from "./test-mesh.ts";
 
 /**
- * The mesh of a suite with `sharesMesh`: three daemons with two slots each. The file has it to itself, and may only run jobs
- * there. Those that it leaves are cancelled.
+ * The `sharedMesh` of the file's suite. The file has it to itself, and may only run jobs there. Those that it leaves are
+ * cancelled.
  */
 export async function borrowMesh(): Promise<TestMesh> {
   const mesh = await TestMesh.connect(inject("mesh"));

@@ -68,8 +68,8 @@ export type TestSuite = Demand & {
   readonly testTimeoutMs: number;
   /** A unit is stopped, and has failed, after this long. */
   readonly limitMinutes: number;
-  /** Its files take turns on one mesh: see `borrowMesh`. */
-  readonly sharesMesh?: true;
+  /** Its files take turns on one mesh, with so many slots on each daemon: see `borrowMesh`. */
+  readonly sharedMesh?: { readonly daemons: number; readonly slots: number };
 };
 
 /**

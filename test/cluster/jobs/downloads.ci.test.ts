@@ -3,15 +3,11 @@ import { once } from "node:events";
 import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { expect, it } from "vitest";
 import { cliProgram } from "../../../package/programs.fixture.ts";
-import { TestMesh } from "../../harness/test-mesh.ts";
+import { borrowMesh } from "../../harness/shared-mesh.ts";
 
-let mesh: TestMesh;
-beforeAll(async () => {
-  mesh = await TestMesh.start({ daemons: 1, slots: 4 });
-});
-afterAll(() => mesh?.stop());
+const mesh = await borrowMesh();
 
 /** The stdout and stderr of a script in a new project. It goes on after a failure. */
 async function transcript(lines: string): Promise<string> {
