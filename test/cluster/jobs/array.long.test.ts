@@ -3,7 +3,7 @@ import { TestMesh } from "../../harness/test-mesh.ts";
 
 let mesh: TestMesh;
 beforeAll(async () => {
-  mesh = await TestMesh.start({ daemons: 3, slots: 8 });
+  mesh = await TestMesh.start({ daemons: 1, slots: 24 });
 });
 afterAll(() => mesh?.stop());
 

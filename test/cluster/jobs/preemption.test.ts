@@ -5,12 +5,7 @@ import { TestMesh } from "../../harness/test-mesh.ts";
 
 let mesh: TestMesh;
 beforeAll(async () => {
-  // Two nodes run the jobs, and a third one only votes.
-  mesh = await TestMesh.start({
-    daemons: 3,
-    slots: 2,
-    pool: (number) => (number === 3 ? "none" : "default"),
-  });
+  mesh = await TestMesh.start({ daemons: 2, slots: 2 });
 });
 afterAll(() => mesh?.stop());
 

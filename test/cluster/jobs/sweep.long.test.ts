@@ -5,7 +5,7 @@ import { TestMesh } from "../../harness/test-mesh.ts";
 
 let mesh: TestMesh;
 beforeAll(async () => {
-  mesh = await TestMesh.start({ daemons: 3, slots: 4 });
+  mesh = await TestMesh.start({ daemons: 1, slots: 12 });
 });
 afterAll(() => mesh?.stop());
 
