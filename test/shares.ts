@@ -6,7 +6,6 @@ export const SHARES: readonly (readonly string[])[] = [
   // 1
   [
     "test/browser/facts.long.test.ts",
-    "test/cluster/access/leaks.long.test.ts",
     "test/cluster/access/python-client.long.test.ts",
     "test/cluster/access/workspaces.long.test.ts",
     "test/cluster/jobs/assumptions.long.test.ts",
@@ -70,6 +69,7 @@ export const SHARES: readonly (readonly string[])[] = [
   ],
   // 5
   [
+    "test/cluster/access/leaks.long.test.ts",
     "test/cluster/access/scripts.long.test.ts",
     "test/cluster/cloud/pool.long.test.ts",
     "test/cluster/damage/some-files.long.test.ts",
@@ -82,7 +82,6 @@ export const SHARES: readonly (readonly string[])[] = [
     "test/faults/recovery.long.test.ts",
     "test/faults/witnesses.long.test.ts",
     "test/hosts/own-code.long.test.ts",
-    "test/raft/differential.long.test.ts",
     "test/retention/real-jobs.long.test.ts",
   ],
   // 6
