@@ -1,8 +1,8 @@
 /**
- * The newest format of commands, records and orders that this program understands. A release raises it by one if it
- * has a change that the daemons of the last release would miss or apply differently.
+ * The newest format of commands, records and orders that this program understands. Each release has its own. A leader proposes
+ * a command or field that came with a format only once `formatOf` the mesh has reached it.
  */
-export const FORMAT = 10;
+export const FORMAT = 11;
 
 /** Tells an operator that the daemon is older than the format of its mesh. */
 export const WHY_OUTDATED =

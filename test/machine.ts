@@ -65,6 +65,7 @@ export const RELEASED_COMMITS = {
   "0.6.0": "5c61e856c03aa53a8b75cc81f50977aa59b132a6",
   "0.7.0": "51e38e5d932f1762d4ee61ef0880060984aa8f01",
   "0.8.0": "71918d886bdcc82d5eabddf4e7fd292ef69185a6",
+  "0.9.0": "cda283ecd282743862650859548ac43a142d1e46",
 };
 
 /** The distribution's Python, which has its mpi4py and numpy; another python3 may stand before it on PATH. */

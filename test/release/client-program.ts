@@ -13,8 +13,7 @@ class LostLog extends Error {}
 const [client = "", context = "", followed = "", finish = ""] = process.argv.slice(2);
 
 const { connectMesh } = (await import(client)) as typeof Client;
-// The client of 0.8.0 gives up a silent log if two restarts of daemons are further apart than this.
-const mesh = await connectMesh({ context, retryForMs: 600_000 });
+const mesh = await connectMesh({ context, retryForMs: HANG_MS });
 const followedLog = textOf(Number(followed), true);
 const states: string[] = [];
 const followedJob = (async () => {

@@ -14,19 +14,20 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type * as Client from "../../cli/client/client.ts";
+import { isFrozen } from "../../migration/frozen.ts";
 import { FORMAT } from "../../model/format.ts";
 import { HANG_MS } from "../../runtime/testing/hang.ts";
 import { install } from "../harness/install.ts";
 import { TestDaemon } from "../harness/test-daemon.ts";
 import { TestMesh } from "../harness/test-mesh.ts";
 import { Versions } from "../harness/versions.ts";
-import { installRelease, LAST_RELEASE, releases, type Release } from "./release.ts";
+import { installRelease, releases, type Release } from "./release.ts";
 import { command, storeRecords, submit, untilState } from "./stored-records.ts";
 import { readRecordsAtOneIndex } from "./voter-records.ts";
 
 /**
  * - `stopped`: all daemons get SIGTERM.
- * - `killed`: they get SIGKILL while they run an array, and each dies again at the migration.
+ * - `killed`: they get SIGKILL while they run an array, and each dies again at `migrate`, if the release needs that.
  */
 export type Ending = "stopped" | "killed";
 
@@ -39,6 +40,8 @@ const RESULTS = "echo model >model && mkdir -p tmp logs && echo t >tmp/t && echo
 export function itMigratesFrom(released: Release, ending: Ending): void {
   const format = releases.indexOf(released) + 1;
   const [hasFiles, hasBackups] = [format >= 2, format >= 3];
+  /** Attempts that began before format 9 are requeued. */
+  const keepsAttempts = format >= 9;
   let versions: Versions;
   let mesh: TestMesh;
   const others: TestDaemon[] = [];
@@ -95,7 +98,7 @@ export function itMigratesFrom(released: Release, ending: Ending): void {
   it("runs the job that was running, with no retry, and then the queued one with its secret", async () => {
     writeFileSync(path("finish"), "");
     const { attempts } = await mesh.succeeded(jobs.running);
-    expect(attempts).toHaveLength(released === LAST_RELEASE ? 1 : 2);
+    expect(attempts).toHaveLength(keepsAttempts ? 1 : 2);
     expect(readFileSync(path("finished"), "utf8")).toBe("once\n");
     await mesh.succeeded(jobs.queued);
     expect(await mesh.log(jobs.queued)).toBe("not+shown\n");
@@ -106,7 +109,7 @@ export function itMigratesFrom(released: Release, ending: Ending): void {
     async () => {
       for (const job of [jobs.saving, jobs.saved]) order(job, "exit");
       await mesh.succeeded(jobs.saving);
-      if (released !== LAST_RELEASE)
+      if (!keepsAttempts)
         expect(await mesh.log(jobs.saving)).toBe("attempt 2 reads apple and step-1/0 step-1/1\n".repeat(2));
       await mesh.client.resume(["n3"]);
       await mesh.succeeded(jobs.saved);
@@ -264,7 +267,7 @@ export function itMigratesFrom(released: Release, ending: Ending): void {
         if (!hasDied(daemon) || restarted.has(daemon)) throw error;
       });
     };
-    const mustDie = ending === "killed" && released !== LAST_RELEASE;
+    const mustDie = ending === "killed" && isFrozen({ format });
     await mesh.until(
       async () => {
         await Promise.all(mesh.daemons.filter(({ hasEnded }) => hasEnded).map(start));

@@ -10,7 +10,7 @@ import { RELEASED_COMMITS, repositoryRoot } from "../machine.ts";
 export type Release = keyof typeof RELEASED_COMMITS;
 export const releases = Object.keys(RELEASED_COMMITS) as readonly Release[];
 /** The only release whose daemons and clients work together with this checkout's. */
-export const LAST_RELEASE: Release = "0.8.0";
+export const LAST_RELEASE: Release = "0.9.0";
 
 /** The release that the environment variable names; undefined for this checkout. */
 export function chooseRelease(variable: string): Release | undefined {
