@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 /** One place of a mutation: this text, which stands exactly once in the file, becomes the other. */
-interface Edit {
+export interface Edit {
   readonly file: string;
   readonly find: string;
   readonly put: string;
@@ -21,10 +21,15 @@ export interface Mutant {
 
 /** Makes the edits in a copy of the project. */
 export function plant(copy: string, edits: readonly Edit[]): void {
-  for (const { file, find, put } of edits) {
-    const path = join(copy, file);
-    const pieces = readFileSync(path, "utf8").split(find);
-    if (pieces.length !== 2) throw new Error(`${path} should have this text once: ${find}`);
-    writeFileSync(path, pieces.join(put));
+  for (const edit of edits) {
+    const path = join(copy, edit.file);
+    writeFileSync(path, applyEdit(readFileSync(path, "utf8"), edit));
   }
+}
+
+/** The text of the edit's file after the edit. */
+export function applyEdit(text: string, { file, find, put }: Edit): string {
+  const pieces = text.split(find);
+  if (pieces.length !== 2) throw new Error(`${file} should have this text once: ${find}`);
+  return pieces.join(put);
 }

@@ -1,0 +1,95 @@
+import * as fc from "fast-check";
+import type { MigratingState } from "../../../daemon/state-store/migrating-state.ts";
+import { encodeCommand } from "../../../daemon/state-store/store.ts";
+import { isFrozen } from "../../../migration/frozen.ts";
+import type { Migrate } from "../../../migration/migrate.ts";
+import type { Command } from "../../../model/command.ts";
+import { awaitsDownload } from "../../../model/data/hub.ts";
+import { FORMAT } from "../../../model/format.ts";
+import type * as Fixture from "../../../state/testing/history.fixture.ts";
+
+export interface Machine {
+  readonly MigratingState: new () => MigratingState;
+}
+
+/** The last release's state machine and its own generators, which know no command or field that came later. */
+export type Release = Machine & typeof Fixture;
+
+/** A raft log; the first entry has index 1. */
+export type History = readonly Entry[];
+
+export interface Entry {
+  readonly command: Command | Migrate;
+  /** Whether the release accepts the command after the frozen formats. */
+  readonly isAccepted: boolean;
+}
+
+/** A time in which all nodes have one format. */
+interface Period extends Fixture.History {
+  readonly format: number;
+  /** Whether registrations raise the format to it, rather than `migrate`. */
+  readonly isRolling: boolean;
+}
+
+const PERIOD_STEPS_MAX = 400;
+const FORMATS = Array.from({ length: FORMAT }, (_, nth) => nth + 1);
+const FROZEN_FORMATS = FORMATS.filter((format) => isFrozen({ format }));
+/** The frozen state machine has no servers, and no hub. */
+const UNKNOWN_WHILE_FROZEN = ["noteReadiness", "noteDownload", "failDownload"] as const;
+
+/** The logs of meshes that begin with any format, and are upgraded up to today's. The seed decides them. */
+export async function drawHistories(
+  release: Release,
+  seed: number,
+  count: number,
+): Promise<readonly History[]> {
+  const period = (format: number): fc.Arbitrary<Period> =>
+    fc
+      .tuple(
+        release.histories(PERIOD_STEPS_MAX, isFrozen({ format }) ? UNKNOWN_WHILE_FROZEN : []),
+        fc.boolean(),
+      )
+      .map(([{ steps }, isRolling]) => ({ steps, format, isRolling }));
+  // A mesh is new, or has the one frozen format whose attempts outlive the switch, or has any frozen format.
+  const beginnings = [[[]], [FROZEN_FORMATS.slice(-1)], FROZEN_FORMATS.map((format) => [format])];
+  const lives = fc
+    .oneof(...beginnings.map((choices) => fc.constantFrom<readonly number[]>(...choices)))
+    .chain((first) => fc.tuple(...[...first, ...FORMATS.slice(FROZEN_FORMATS.length)].map(period)));
+  const drawn = await fc.sample(fc.noBias(lives), { seed, numRuns: count });
+  return drawn.map((periods) => live(release, periods));
+}
+
+/** Each command is made from the release's state at its entry, so that it names sessions and attempts that exist. */
+function live(release: Release, periods: readonly Period[]): History {
+  const machine = new release.MigratingState();
+  const { view } = machine;
+  const cluster = Object.assign(release.bringUp(), { state: view });
+  const history: Entry[] = [];
+  const commit = (command: Command | Migrate): void => {
+    const { kind } = machine.apply({ index: history.length + 1, term: 1, data: encodeCommand(command) });
+    history.push({ command, isAccepted: kind !== "refused" && !isFrozen(view.mesh ?? {}) });
+    cluster.skip(1_000);
+  };
+  for (const { format, isRolling, steps } of periods) {
+    if (view.mesh === null) for (const command of cluster.log) commit(inFormat(format, command));
+    else {
+      if (!isRolling) commit({ kind: "migrate", at: cluster.now });
+      for (const { facts } of view.nodes.values().toArray())
+        if (facts !== null) commit(inFormat(format, { kind: "registerNode", at: cluster.now, facts }));
+      // A node that cannot register keeps the mesh frozen, until a new leader ends that.
+      if (isFrozen(view.mesh)) commit({ kind: "migrate", at: cluster.now });
+    }
+    for (const command of release.drawCommands(cluster, steps))
+      if (!isFrozen({ format }) || command.kind !== "submitJob" || !awaitsDownload(command.spec))
+        commit(inFormat(format, command));
+  }
+  return history;
+}
+
+/** The command as a daemon of that format gives it. */
+function inFormat(format: number, command: Command): Command {
+  if (command.kind === "registerNode") return { ...command, facts: { ...command.facts, format } };
+  if (command.kind !== "initialiseMesh") return command;
+  const { format: _, ...older } = command;
+  return isFrozen({ format }) ? (older as Command) : { ...command, format };
+}
