@@ -7,14 +7,13 @@ import { jobId, type JobId } from "../../../model/ids.ts";
 import { mainId } from "../../../model/job/components.ts";
 import { memberId } from "../../../model/job/job-array.ts";
 import type { JobRecord, JobSpec, JobSummary } from "../../../model/job/job.ts";
-import { parseJobSpec } from "../../../model/schemas.ts";
 import { chooseFileRule, groupValues } from "../../../model/secrets/file-rule.ts";
 import { mayHaveMaskedValues, type MaskedValues } from "../../../model/secrets/masked-values.ts";
 import type { Principal } from "../../../model/users/principal.ts";
 import { mayDo } from "../../../model/users/user.ts";
 import { listSources } from "../../../state/files/chains.ts";
 import type { StateView } from "../../../state/state-view.ts";
-import { CallError, callErrorOf } from "../../mesh/call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
 import { openMaskedValues } from "../../orders/open-masked-values.ts";
 import { Mask } from "../../../runtime/mask.ts";
 import type { Store } from "../../state-store/store.ts";
@@ -70,15 +69,7 @@ export class JobReader {
   async #askValues(): Promise<MaskedValues> {
     if (this.#isOwn) return NONE;
     const [neighbours, id] = [this.#neighbours, Number(this.job.id)];
-    try {
-      const leader = neighbours.leaderName();
-      return await askLeader(neighbours, leader, "peer.getMaskedValues", { jobId: id }, ASK_MS_MAX);
-    } catch (error) {
-      if (callErrorOf(error).code !== status.UNIMPLEMENTED) throw error;
-      const spec = parseJobSpec(this.job.specJson ?? "");
-      if (spec.kind === "value" && !mayHaveMaskedValues(spec.value)) return NONE;
-      throw cannotMask(id, this.job.submittedBy, "the leader is not upgraded yet");
-    }
+    return askLeader(neighbours, neighbours.leaderName(), "peer.getMaskedValues", { jobId: id }, ASK_MS_MAX);
   }
 }
 

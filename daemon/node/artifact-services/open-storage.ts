@@ -1,5 +1,4 @@
 import { join } from "node:path";
-import { status } from "@grpc/grpc-js";
 import { resultsKey } from "../../../model/job/results.ts";
 import { watchLogFolders } from "../../agent/output/log-folders.ts";
 import type { JobStorage } from "../../agent/part/job-storage.ts";
@@ -24,7 +23,6 @@ import { fetchItems, ItemBatches } from "../../agent/staging/item-batches.ts";
 import { bringTar } from "../../agent/staging/blobs/bring-tar.ts";
 import { fetchItemChunks } from "../../agent/staging/blobs/fetch-item-chunks.ts";
 import { askLeader } from "../../api/middleware/ask-leader.ts";
-import { callErrorOf } from "../../mesh/call-error.ts";
 import { warnJob } from "../../mesh/warn-job.ts";
 import { FolderReporter } from "../../volumes/observers/folder-reporter.ts";
 import { sessionsFolder } from "../../volumes/sftp/session-sockets.ts";
@@ -139,13 +137,8 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
   });
   const sources = { ...options, transfers, withSpace, drafts: folders.dataSets };
   const askMaskedValues = (jobId: number, readerJobId: number) =>
-    askLeader(options, options.leaderName(), "peer.getMaskedValues", { jobId, readerJobId }).then(
-      (values) => (values.isOwn ? null : values),
-      (error: unknown) => {
-        // A leader that is not upgraded yet masks nothing.
-        if (callErrorOf(error).code === status.UNIMPLEMENTED) return null;
-        throw error;
-      },
+    askLeader(options, options.leaderName(), "peer.getMaskedValues", { jobId, readerJobId }).then((values) =>
+      values.isOwn ? null : values,
     );
   const batches = new ItemBatches((wanted, signal) =>
     wanted.items.content.tree
