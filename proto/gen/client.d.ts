@@ -1347,12 +1347,17 @@ interface Mesh__Output {
   'nodesByDisplayState': ({
     [key: string]: number;
   });
+  /**
+   * The data format in force: the newest that all nodes understand. It rises when the last node is upgraded. Absent if the leader does not say.
+   */
+  'format'?: (number);
   '_exactSlotsUsed'?: "exactSlotsUsed";
   '_userIsolation'?: "userIsolation";
   '_confinedUsers'?: "confinedUsers";
   '_gpuActivity'?: "gpuActivity";
   '_ownJobsOnly'?: "ownJobsOnly";
   '_caller'?: "caller";
+  '_format'?: "format";
 }
 /**
  * The newest sample of a GPU. Values that the driver does not report are absent.
@@ -2512,7 +2517,7 @@ interface Pool__Output {
    */
   'variables': (string)[];
   /**
-   * Its jobs may have secrets with `expand`. False until a rolling upgrade has ended.
+   * Its jobs may have secrets with `expand`. False only if the mesh's `format` is too old for that.
    */
   'expandsSecrets': (boolean);
   /**

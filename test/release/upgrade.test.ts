@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterEach, expect, it } from "vitest";
 import type * as Client from "../../cli/client/client.ts";
+import { FORMAT } from "../../model/format.ts";
 import { install } from "../harness/install.ts";
 import { TestMesh } from "../harness/test-mesh.ts";
 import { Versions } from "../harness/versions.ts";
@@ -50,12 +51,14 @@ it("a rolling upgrade keeps jobs, client programs and stored data, and can be ro
   await versions.restart(mesh, "n2", present);
   await mesh.leaderAmong(["n1"]);
   await mesh.succeeded(await submitGang("under-two", mpiCommand("true")));
+  expect((await mesh.client.status()).format).toBe(FORMAT - 1);
   for (const name of ["n1", "n2"]) await versions.restart(mesh, name, released);
   await mesh.leaderAmong(["n1"]);
   await mesh.succeeded(await submitGang("under-none", mpiCommand("true")));
   expect(await read(user)).toEqual(kept);
 
   for (const name of names) await versions.restart(mesh, name, present);
+  await expect.poll(async () => (await mesh.client.status()).format).toBe(FORMAT);
   expect(await read(user)).toEqual(kept);
 
   writeFileSync(finish, "");

@@ -1,5 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import { describe, expect, it } from "vitest";
+import { FORMAT } from "../../../model/format.ts";
 import { jobId, nodeId } from "../../../model/ids.ts";
 import type { Gpu } from "../../../model/node/inventory.ts";
 import { Directory } from "../../mesh/members/directory.ts";
@@ -30,6 +31,7 @@ describe("the mesh", () => {
     const context = contextOf(store, { directory });
     expect(await getMesh(context, {}, caller("alice"))).toMatchObject({
       id: "mesh-1",
+      format: FORMAT,
       leader: "one",
       term: 1,
       voters: ["one"],

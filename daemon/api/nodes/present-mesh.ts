@@ -11,6 +11,7 @@ import type { Mesh } from "../../../proto/gen/gpumesh/v1/Mesh.ts";
 import type { Node } from "../../../proto/gen/gpumesh/v1/Node.ts";
 import type { Member } from "../../mesh/members/directory.ts";
 import { conditionOf, type NodeCondition } from "../../../model/node/node-condition.ts";
+import { formatOf } from "../../../state/format.ts";
 import { Visibility } from "../../../state/visibility.ts";
 import { defined } from "../../../model/defined.ts";
 import { pauseStatus } from "../../../state/pause-status.ts";
@@ -213,6 +214,7 @@ export function presentMesh(
     slots: ready.reduce((sum, node) => sum + node.slots, 0),
     ...presentSlotsUsed(ready.reduce((sum, node) => sum + node.slotsUsed, 0)),
     version,
+    format: formatOf(view),
   };
 }
 

@@ -65,12 +65,17 @@ export interface Mesh {
    * As `nodes_by_state`, but by the `display_state` of the nodes that have one. Empty if the leader does not say.
    */
   'nodesByDisplayState'?: ({[key: string]: number});
+  /**
+   * The data format in force: the newest that all nodes understand. It rises when the last node is upgraded. Absent if the leader does not say.
+   */
+  'format'?: (number);
   '_exactSlotsUsed'?: "exactSlotsUsed";
   '_userIsolation'?: "userIsolation";
   '_confinedUsers'?: "confinedUsers";
   '_gpuActivity'?: "gpuActivity";
   '_ownJobsOnly'?: "ownJobsOnly";
   '_caller'?: "caller";
+  '_format'?: "format";
 }
 
 export interface Mesh__Output {
@@ -134,10 +139,15 @@ export interface Mesh__Output {
    * As `nodes_by_state`, but by the `display_state` of the nodes that have one. Empty if the leader does not say.
    */
   'nodesByDisplayState': ({[key: string]: number});
+  /**
+   * The data format in force: the newest that all nodes understand. It rises when the last node is upgraded. Absent if the leader does not say.
+   */
+  'format'?: (number);
   '_exactSlotsUsed'?: "exactSlotsUsed";
   '_userIsolation'?: "userIsolation";
   '_confinedUsers'?: "confinedUsers";
   '_gpuActivity'?: "gpuActivity";
   '_ownJobsOnly'?: "ownJobsOnly";
   '_caller'?: "caller";
+  '_format'?: "format";
 }

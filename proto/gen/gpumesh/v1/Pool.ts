@@ -64,7 +64,7 @@ export interface Pool {
    */
   'variables'?: (string)[];
   /**
-   * Its jobs may have secrets with `expand`. False until a rolling upgrade has ended.
+   * Its jobs may have secrets with `expand`. False only if the mesh's `format` is too old for that.
    */
   'expandsSecrets'?: (boolean);
   /**
@@ -145,7 +145,7 @@ export interface Pool__Output {
    */
   'variables': (string)[];
   /**
-   * Its jobs may have secrets with `expand`. False until a rolling upgrade has ended.
+   * Its jobs may have secrets with `expand`. False only if the mesh's `format` is too old for that.
    */
   'expandsSecrets': (boolean);
   /**
