@@ -13,6 +13,11 @@ export function isFrozen({ format = 0 }: { readonly format?: number | undefined 
   return format < FIRST_UNFROZEN_FORMAT;
 }
 
+/** The newest release whose scheduler has the rules of a frozen format. */
+export function findFrozenRelease({ format = 0 }: { readonly format?: number | undefined }): string {
+  return format < FIRST_UNFROZEN_FORMAT - 1 ? "0.8.0" : "0.9.0";
+}
+
 /** An empty state of the frozen state machine. */
 export function createFrozenState(): FrozenState {
   return new (load().ReplicatedState)();

@@ -6,7 +6,9 @@ import { listPoolNames } from "../state/nodes/pool-names.ts";
 import type { StateView } from "../state/state-view.ts";
 import type { State } from "../state/state.ts";
 import { isFrozen } from "./frozen.ts";
-import { isTooOldToRoll } from "./rolling.ts";
+
+/** Attempts of earlier formats end at the switch. Every voter must replay that entry alike, so this never changes. */
+const FIRST_CONTINUED_FORMAT = 9;
 
 /** The entry of the log at which all voters change from the frozen state machine to today's. Older daemons end at it. */
 export interface Migrate {
@@ -15,10 +17,9 @@ export interface Migrate {
   readonly at: number;
 }
 
-/** Whether a leader must commit `migrate` before it does anything else. Any other mesh changes over with its last node. */
-export function needsMigration(view: StateView): boolean {
-  if (view.mesh === null || !isFrozen(view.mesh)) return false;
-  return isTooOldToRoll(view.mesh) || listOldAttempts(view).length > 0;
+/** Whether a leader must commit `migrate` before it does anything else. So nothing else in a leader meets a frozen format. */
+export function needsMigration({ mesh }: Pick<StateView, "mesh">): boolean {
+  return mesh !== null && isFrozen(mesh);
 }
 
 /** In the frozen formats, `preemption: priority` was the default. The pools that had it keep it. */
@@ -43,7 +44,7 @@ export function requeueOldAttempts(state: State, command: { readonly at: number 
 function listOldAttempts(view: StateView): readonly JobRecord[] {
   const jobs = [...view.activeJobs()].filter((job) => {
     const attempt = activeAttempt(job);
-    return attempt !== null && isTooOldToRoll(attempt);
+    return attempt !== null && (attempt.format ?? 0) < FIRST_CONTINUED_FORMAT;
   });
   return jobs.toSorted((a, b) => a.id - b.id);
 }

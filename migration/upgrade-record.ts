@@ -7,9 +7,9 @@ import { isDeclared, isPassedOver } from "../model/job/declared-saves.ts";
 import { isLive, type JobRecord, type JobSummary, type PastAttempt } from "../model/job/job.ts";
 import { isStopAtMark } from "../state/preemption.ts";
 import type { StateRecord } from "../state/records.ts";
-import { isTooOldToRoll } from "./rolling.ts";
 import { upgradeAttempt } from "./upgrade-attempt.ts";
 
+const LABEL_FORMAT = 9;
 const BLAME_FORMAT = 7;
 /** The words of releases before format 7, whose records have no blame. */
 const EXPORT_DENIED = "its export was denied";
@@ -68,7 +68,8 @@ function readImageBlame({
 /** Nodes before format 9 do not label their snapshots. A job that is being stopped at its mark must still resume from that mark. */
 function passOverGuesses(job: JobRecord): JobRecord {
   const { state, steps = [], preempted, resumeTest } = job;
-  if (state.kind !== "terminating" || !isTooOldToRoll(state.attempt) || steps.some(isPassedOver)) return job;
+  if (state.kind !== "terminating" || (state.attempt.format ?? 0) >= LABEL_FORMAT || steps.some(isPassedOver))
+    return job;
   const { number } = state.attempt;
   const stop = [preempted, resumeTest].find((one) => one?.attempt === number);
   const lastDeclared = steps.findLastIndex(isDeclared);

@@ -62,7 +62,7 @@ export interface Mesh extends MeshKeys, StoredSecrets {
   readonly pools?: PoolsSettings;
   /** Pools that are not here serve their queue by need. */
   readonly queueOrders?: QueueOrders;
-  /** The pools with `preemption: priority`, sorted. Absent before format 10, where that is the default. */
+  /** The pools with `preemption: priority`, sorted. Absent until the mesh is migrated: the frozen state machine has that as the default. */
   readonly priorityPools?: readonly PoolId[];
   /** Sorted by name; absent before the first one. */
   readonly dataSets?: readonly DataSet[];

@@ -28,7 +28,7 @@ async function serveVersion(version: string, others: Partial<ApiHandlers> = {}):
 }
 
 it.each([
-  ["0.7.0", "run --detach --no-upload ls"],
+  ["0.8.0", "run --detach --no-upload ls"],
   ["0.1.0", "job list --user me"],
   ["0.4.0", "job files 7 --checkpoint"],
   ["0.7.0", "job rerun 7 --env A=1"],
@@ -36,7 +36,7 @@ it.each([
   const calls = await serveVersion(version);
   const { exitCode, stderr } = await bench.run(line.split(" "));
   expect(stderr).toBe(
-    `gpumesh: the mesh runs gpumesh ${version}, and this client needs 0.8.0 or later. For the steps to upgrade the mesh: gpumesh mesh upgrade gpumesh-VERSION-linux-x64.tar.gz\n`,
+    `gpumesh: the mesh runs gpumesh ${version}, and this client needs 0.9.0 or later. For the steps to upgrade the mesh: gpumesh mesh upgrade gpumesh-VERSION-linux-x64.tar.gz\n`,
   );
   expect([exitCode, new Set(calls)]).toEqual([1, new Set(["GetMesh"])]);
 });
@@ -51,7 +51,7 @@ it.each(["status", "node list"])("`%s` shows a mesh that is too old", async (lin
 
 it("`mesh upgrade` prints the steps for a mesh that is too old", async () => {
   await serveVersion("0.7.0");
-  const archive = join(bench.folder, "gpumesh-0.9.0-linux-x64.tar.gz");
+  const archive = join(bench.folder, "gpumesh-0.10.0-linux-x64.tar.gz");
   writeFileSync(archive, "");
   expect((await bench.run(["mesh", "upgrade", archive])).stderr).toContain(
     "Stop the daemon on every machine",
@@ -70,7 +70,7 @@ it("takes a backup of a mesh that is too old", async () => {
   expect(Buffer.from(await mesh.backup("a long passphrase")).toString()).toBe("state");
 });
 
-it.each(["0.8.0", "0.9.0-dev", "0.10.0"])("a mesh of %s is asked for its version once", async (version) => {
+it.each(["0.9.0", "0.10.0-dev", "0.11.0"])("a mesh of %s is asked for its version once", async (version) => {
   const calls = await serveVersion(version);
   const mesh = await connectMesh({ context: bench.folder });
   onTestFinished(() => mesh.close());

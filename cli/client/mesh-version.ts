@@ -12,11 +12,11 @@ export const FOR_ANY_VERSION: ReadonlySet<keyof ApiClient> = new Set([
   "listAudit",
 ] as const);
 
-/** Throws an ApiError for a leader before 0.8.0. It would drop the fields that it does not know, and carry out the rest. */
+/** Throws an ApiError for a leader before 0.9.0. It would drop the fields that it does not know, and carry out the rest. */
 export function checkLeaderVersion(version: string): void {
-  if (!/^0\.[1-7]\./.test(version)) return;
+  if (!/^0\.[1-8]\./.test(version)) return;
   throw new ApiError(
     "UNIMPLEMENTED",
-    `the mesh runs gpumesh ${version}, and this client needs 0.8.0 or later. For the steps to upgrade the mesh: gpumesh mesh upgrade gpumesh-VERSION-linux-x64.tar.gz`,
+    `the mesh runs gpumesh ${version}, and this client needs 0.9.0 or later. For the steps to upgrade the mesh: gpumesh mesh upgrade gpumesh-VERSION-linux-x64.tar.gz`,
   );
 }

@@ -2,7 +2,6 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { createFrozenState } from "../../migration/frozen.ts";
 import { needsMigration, type Migrate } from "../../migration/migrate.ts";
-import { ROLLING_FORMAT } from "../../migration/rolling.ts";
 import type { ApplyResult, Command } from "../../model/command.ts";
 import { FORMAT } from "../../model/format.ts";
 import { jobId, poolId } from "../../model/ids.ts";
@@ -16,6 +15,7 @@ import { MigratingState } from "./migrating-state.ts";
 import { encodeCommand } from "./store.ts";
 import { awaitsDownload } from "../../model/data/hub.ts";
 
+const LAST_FROZEN = 9;
 const MIGRATE: Migrate = { kind: "migrate", at: 1_800_000_000_000 };
 
 /** A voter with its stored records. */
@@ -58,7 +58,7 @@ function inFormat(format: number, log: readonly Command[]): readonly Command[] {
   });
 }
 
-/** Random logs, and whether a voter flushes or restarts after each entry. The last release has no servers, and no hub. */
+/** Random logs, and whether a voter flushes or restarts after each entry. The frozen state machine has no servers, and no hub. */
 const logs = histories(60, ["noteReadiness", "noteDownload", "failDownload"]).map(({ steps }) => {
   const cluster = bringUp();
   for (const command of drawCommands(cluster, steps))
@@ -69,10 +69,10 @@ const habits = fc.iterator(fc.constantFrom(null, null, null, "flush" as const, "
   minLength: Infinity,
 });
 
-it("stores what the released state machine stores, and shows it, until the last daemon is upgraded", async () => {
+it("stores what the frozen state machine stores, and shows it, until the format rises", async () => {
   const property = fc.property(logs, habits, (log, habit) => {
     const [voter, released, expected] = [new Voter(), createFrozenState(), new Map<string, string>()];
-    for (const [nth, command] of inFormat(ROLLING_FORMAT, log).entries()) {
+    for (const [nth, command] of inFormat(LAST_FROZEN, log).entries()) {
       expect(voter.apply(command)).toEqual(released.apply({ index: nth + 1, data: encodeCommand(command) }));
       checkInvariants(voter.state.view);
       const next = habit.next().value as "flush" | "restart" | null;
@@ -90,7 +90,7 @@ it("stores what the released state machine stores, and shows it, until the last 
 });
 
 it("leaves all voters with equal records, wherever each has restarted around the migration", async () => {
-  const formats = fc.integer({ min: 1, max: ROLLING_FORMAT });
+  const formats = fc.integer({ min: 1, max: LAST_FROZEN });
   const property = fc.property(logs, formats, fc.nat(), habits, (log, format, place, habit) => {
     const cut = 1 + (place % log.length);
     const [steady, restless] = [new Voter(), new Voter()];
@@ -101,7 +101,7 @@ it("leaves all voters with equal records, wherever each has restarted around the
     }
     for (const voter of [steady, restless]) voter.flush();
     expect(restless.disk).toEqual(steady.disk);
-    expect(steady.state.view.mesh?.format).toBe(FORMAT);
+    expect(needsMigration(steady.state.view)).toBe(false);
   });
   await fc.assert(property, { numRuns: 25 });
 });
@@ -139,9 +139,14 @@ describe("a mesh with a running job", () => {
     },
   );
 
-  it("of the last release changes over with its last daemon, and the job runs on", () => {
-    const voter = voterOf(ROLLING_FORMAT);
-    expect(needsMigration(voter.state.view)).toBe(false);
+  it.each([
+    ["the registration of its last daemon", register(LAST_FROZEN + 1)],
+    ["migrate", MIGRATE],
+  ])("of the last frozen format changes over at %s, and the job runs on", (_, changeOver) => {
+    const voter = voterOf(LAST_FROZEN);
+    expect(needsMigration(voter.state.view)).toBe(true);
+    voter.apply(changeOver);
+    expect(voter.state.view.mesh?.format).toBe(LAST_FROZEN + 1);
     voter.apply(register(FORMAT));
     expect(voter.state.view.mesh?.format).toBe(FORMAT);
     expect(voter.state.view.job(job)?.state.kind).toBe("running");
@@ -151,7 +156,7 @@ describe("a mesh with a running job", () => {
     ["a rolling upgrade", register(FORMAT)],
     ["a migration at once", MIGRATE],
   ])("keeps the preemption of its pools through %s, and only new pools are fair", (_, changeOver) => {
-    const voter = voterOf(ROLLING_FORMAT);
+    const voter = voterOf(LAST_FROZEN);
     const rules = { defaults: {}, limits: {}, preemption: { minRunSeconds: 5 } };
     const setPool = (name: string, more = {}): ApplyResult => {
       const settings = { pool: poolId(name), setupTask: null, healthChecks: [], ...more };
@@ -166,12 +171,5 @@ describe("a mesh with a running job", () => {
       (name) => fairPreemptionOf(voter.state.view.mesh, poolId(name))?.minRunSeconds,
     );
     expect(minRunSeconds).toEqual([undefined, undefined, 5, 1_800]);
-  });
-
-  it("of the last release is migrated at once if the job began under an earlier one", () => {
-    const voter = voterOf(ROLLING_FORMAT - 1);
-    voter.apply(register(ROLLING_FORMAT));
-    expect(voter.state.view.mesh?.format).toBe(ROLLING_FORMAT);
-    expect(needsMigration(voter.state.view)).toBe(true);
   });
 });

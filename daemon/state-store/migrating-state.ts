@@ -1,5 +1,5 @@
 import { createFrozenState, isFrozen, leaveFrozenFormats, type FrozenState } from "../../migration/frozen.ts";
-import { keepPreemption, requeueOldAttempts, type Migrate } from "../../migration/migrate.ts";
+import { keepPreemption, needsMigration, requeueOldAttempts, type Migrate } from "../../migration/migrate.ts";
 import type { ApplyResult, Command } from "../../model/command.ts";
 import type { MeshEvent } from "../../model/events/mesh-event.ts";
 import { APPLIED } from "../../state/refusal.ts";
@@ -16,8 +16,8 @@ const MIGRATED: { readonly key: string; readonly value: Uint8Array } = {
 };
 
 /**
- * The replicated state of a mesh of any format. The frozen state machine of the last release applies the entries of
- * earlier formats, and its records are stored as it wrote them. Today's state follows those records, and takes over at
+ * The replicated state of a mesh of any format. The frozen state machine applies the entries of
+ * its formats, and its records are stored as it wrote them. Today's state follows those records, and takes over at
  * the entry that raises the format.
  */
 export class MigratingState implements StateMachine {
@@ -58,7 +58,7 @@ export class MigratingState implements StateMachine {
   #follow(frozen: FrozenState, command: CommandStamp): void {
     this.#present.follow(frozen.takeChanges(), command, (state) => {
       state.files.audits = frozen.view.files.audits;
-      if (isOfFrozenMesh(state)) return;
+      if (needsMigration(state)) return;
       this.#frozen = null;
       keepPreemption(state);
       requeueOldAttempts(state, command);
@@ -84,13 +84,13 @@ export class MigratingState implements StateMachine {
         }
         present.put(key, value);
         // A backup begins with this record.
-        if (key === "mesh") mayBeFrozen = isOfFrozenMesh(decodeRecord(value) as Pick<StateView, "mesh">);
+        if (key === "mesh") mayBeFrozen = needsMigration(decodeRecord(value) as Pick<StateView, "mesh">);
         if (mayBeFrozen) (frozen ??= beginFrozen()).restoration.put(key, value);
       },
       finish: () => {
         present.finish();
         frozen?.restoration.finish();
-        this.#frozen = frozen && isOfFrozenMesh(this.view) ? frozen.state : null;
+        this.#frozen = frozen && needsMigration(this.view) ? frozen.state : null;
         this.#isMarked = isMarked;
       },
     };
@@ -100,9 +100,4 @@ export class MigratingState implements StateMachine {
 function beginFrozen(): { readonly state: FrozenState; readonly restoration: Restoration } {
   const state = createFrozenState();
   return { state, restoration: state.restore() };
-}
-
-/** True until all daemons of the last release are upgraded. */
-export function isOfFrozenMesh({ mesh }: Pick<StateView, "mesh">): boolean {
-  return mesh !== null && isFrozen(mesh);
 }

@@ -123,7 +123,7 @@ export interface Drain {
   readonly reason: string;
   /** When gangs that still run there end and are placed again; null lets them finish. */
   readonly deadline: number | null;
-  /** Whether the operator named the node or its pool. Absent before format 10, and in the drains that the mesh begins. */
+  /** Whether the operator named the node or its pool. Absent in the drains of early releases, and in those that the mesh begins. */
   readonly scope?: "node" | "pool";
 }
 

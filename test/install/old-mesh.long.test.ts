@@ -15,7 +15,7 @@ let newArchive = "";
 
 beforeAll(async () => {
   folder = mkdtempSync("/var/tmp/gm-releases-");
-  for (const release of ["0.7.0", "0.8.0"] as const) {
+  for (const release of ["0.8.0", "0.9.0"] as const) {
     installRelease(join(folder, release), release);
     archives.set(release, makeArchive(join(folder, release), folder));
   }
@@ -27,7 +27,7 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** Two machines with 0.7.0, and all archives in /srv. */
+/** Two machines with 0.8.0, and all archives in /srv. */
 async function startOldMesh(): Promise<readonly [CleanMachine, CleanMachine]> {
   const all = await CleanMachines.boot(2);
   onTestFinished(() => all.remove());
@@ -36,7 +36,7 @@ async function startOldMesh(): Promise<readonly [CleanMachine, CleanMachine]> {
   for (const machine of all.machines)
     for (const [name, path] of archives) machine.copyIn(path, `/srv/${name}`);
   first.copyIn(join(folder, newArchive), `/srv/${newArchive}`);
-  const line = joinLineIn(await first.does("sudo sh /srv/0.7.0/install.sh init --no-packages"));
+  const line = joinLineIn(await first.does("sudo sh /srv/0.8.0/install.sh init --no-packages"));
   await second.does(`${line} --no-packages`);
   return [first, second];
 }
@@ -71,11 +71,11 @@ async function expectRefusals(
   expect(await lookAtAll()).toEqual(before);
 }
 
-it("a mesh of 0.7.0 is upgraded only with all daemons stopped", async () => {
+it("a mesh of 0.8.0 is upgraded only with all daemons stopped", async () => {
   const machines = await startOldMesh();
   const [first] = machines;
   await startJob(first);
-  await expectRefusals(machines, /gpumesh is older than 0\.8\.0 on host-\d/);
+  await expectRefusals(machines, /gpumesh is older than 0\.9\.0 on host-\d/);
   expect(await countAttempts(first, 1)).toBe(1);
 
   await first.does("echo 'a long passphrase' | gpumesh mesh backup before");
@@ -86,32 +86,29 @@ it("a mesh of 0.7.0 is upgraded only with all daemons stopped", async () => {
   }
   for (const machine of machines) await machine.does("sudo gpumeshd service start");
   await first.does("until gpumesh status; do sleep 0.2; done; gpumesh job wait 1");
-  expect(await first.does("gpumesh node list")).not.toContain("0.7.0");
+  expect(await first.does("gpumesh node list")).not.toContain("0.8.0");
 });
 
-it("a mesh of 0.8.0 is rolled, and rolled back, once no node and no attempt is older", async () => {
+it("a mesh of 0.9.0 is rolled, and rolled back, once no node is older", async () => {
   const machines = await startOldMesh();
   const [first, second] = machines;
   await startJob(first);
-  await first.does("sudo sh /srv/0.8.0/install.sh upgrade");
-  await expectRefusals([first], /gpumesh is older than 0\.8\.0 on host-2/);
-  await first.does("/srv/new/bin/gpumesh mesh upgrade");
-  await expectRefusals(machines, /job 1 started before all nodes ran 0\.8\.0/);
+  await first.does("sudo sh /srv/0.9.0/install.sh upgrade");
+  await expectRefusals([first], /gpumesh is older than 0\.9\.0 on host-2/);
+  await first.does("gpumesh mesh upgrade");
 
-  await first.does("gpumesh job cancel 1; ! gpumesh job wait 1");
-  await startJob(first);
   await first.does(`/srv/new/bin/gpumesh mesh upgrade /srv/${newArchive} --except host-2`);
-  expect(await first.does("gpumesh mesh upgrade --from host-2")).toMatch(/^host-1 +0\.8\.0 +upgraded/m);
+  expect(await first.does("gpumesh mesh upgrade --from host-2")).toMatch(/^host-1 +0\.9\.0 +upgraded/m);
   await second.does(INSTALL_NEW);
   expect(await first.does("gpumesh mesh upgrade")).toMatch(/^host-1 +\S+ +upgraded/m);
-  expect(await first.does("gpumesh node list")).not.toContain("0.8.0");
-  expect(await countAttempts(first, 2)).toBe(1);
+  expect(await first.does("gpumesh node list")).not.toContain("0.9.0");
+  expect(await countAttempts(first, 1)).toBe(1);
 });
 
-it("a mesh of 0.8.0 is not rolled while it has the format of a node that was removed", async () => {
+it("a mesh of 0.9.0 is not rolled while it has the format of a node that was removed", async () => {
   const [first, second] = await startOldMesh();
-  await first.does("sudo sh /srv/0.8.0/install.sh upgrade");
-  await second.does("sudo sh /srv/0.7.0/install.sh uninstall");
+  await first.does("sudo sh /srv/0.9.0/install.sh upgrade");
+  await second.does("sudo sh /srv/0.8.0/install.sh uninstall");
   await first.does("while gpumesh node list | grep -q host-2; do sleep 0.2; done");
-  await expectRefusals([first], /its data format is older than that of 0\.8\.0/);
+  await expectRefusals([first], /its data format is still older than that of 0\.9\.0/);
 });

@@ -55,11 +55,14 @@ describe("gpumesh simulate replay", () => {
     expect(JSON.parse(stdout)).toMatchObject({ entries: 2, changed: [], others: [{ index: 3, now: null }] });
   });
 
-  it("names the version that replays the run of an older mesh", async () => {
-    const command = { kind: "registerNode", at: 1, facts: { version: "0.7.0", format: 8 } } as Command;
+  it.each([
+    ["0.7.0", 8, "0.8.0"],
+    ["0.8.0", 9, "0.9.0"],
+  ])("names the version that replays the run of a mesh of %s", async (version, format, able) => {
+    const command = { kind: "registerNode", at: 1, facts: { version, format } } as Command;
     const { exitCode, stderr } = await replay([...linesOfRun([{ index: 2, command }])].join(""));
     expect(exitCode).toBe(2);
-    expect(stderr).toContain("replay it with gpumesh 0.8.0");
+    expect(stderr).toContain(`replay it with gpumesh ${able}`);
   });
 
   it("says where a file is no recorded run", async () => {

@@ -1,5 +1,5 @@
 import type { Command as Verb } from "commander";
-import { isTooOldToRoll } from "../../../migration/rolling.ts";
+import { findFrozenRelease, isFrozen } from "../../../migration/frozen.ts";
 import type { Command } from "../../../model/command.ts";
 import { note, present, type Bind } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
@@ -23,9 +23,9 @@ export function addReplayVerb(group: Verb, bind: Bind): void {
     if (run.length === 0)
       throw new CliError(`${file} is empty: write it with gpumesh mesh record`, EXIT.usage);
     const first = run.map(({ command }) => command).find((command) => command.kind === "registerNode");
-    if (first !== undefined && isTooOldToRoll(first.facts))
+    if (first !== undefined && isFrozen(first.facts))
       throw new CliError(
-        `${file} is the run of a mesh that began with gpumesh ${visible(first.facts.version)}, whose rules this version lacks: replay it with gpumesh 0.8.0`,
+        `${file} is the run of a mesh that began with gpumesh ${visible(first.facts.version)}, whose rules this version lacks: replay it with gpumesh ${findFrozenRelease(first.facts)}`,
         EXIT.usage,
       );
     const changed = run.flatMap(({ index, command, isIntact }) =>

@@ -114,7 +114,7 @@ function fetchLine({ url, pin }: Source["installer"]): string {
 }
 
 /** The output of a command line on a node. Throws with what went wrong there. */
-export async function outputOnNode(
+async function outputOnNode(
   mesh: Mesh,
   node: string,
   commandLine: string,

@@ -1,5 +1,6 @@
 import { PassThrough } from "node:stream";
 import { expect, it } from "vitest";
+import { FORMAT } from "../../../model/format.ts";
 import type { Cli, GlobalOptions } from "../../cli.ts";
 import type { CommandOptions, Mesh } from "../../client/client.ts";
 import type { Installed } from "./machine.ts";
@@ -29,6 +30,8 @@ it("a rollout goes on when a pool deletes its source and the next machine", asyn
   };
   const mesh = {
     nodes: async () => Array.from(versions, ([name, version]) => ({ name, version, silentMs: 0 })),
+    status: async () => ({ format: FORMAT }),
+    pools: async () => [],
     voters: async () => ({ members: [] }),
     execOnNode: (node: string, options: CommandOptions) => ({ exit: run(node, options), end() {} }),
   };

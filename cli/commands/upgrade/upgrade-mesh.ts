@@ -37,7 +37,7 @@ export async function upgradeMesh(
   archives: readonly string[],
 ): Promise<number> {
   if (options.forInstaller) {
-    const obstacle = await withMesh(cli, options, (mesh) => findRollingObstacle(mesh, true));
+    const obstacle = await withMesh(cli, options, findRollingObstacle);
     if (obstacle !== null) await print(cli, `${describeObstacle(obstacle)}\n`);
     return EXIT.ok;
   }

@@ -32,6 +32,11 @@ export const PLANTED_CHANGES: readonly PlantedChange[] = [
     },
     key: /^job\//,
   },
+  {
+    what: "the switch from the frozen state machine requeues the attempts of its last format",
+    edit: { file: "migration/migrate.ts", find: "CONTINUED_FORMAT = 9", put: "CONTINUED_FORMAT = 10" },
+    key: /^job\//,
+  },
 ];
 
 export const REWORDED_REASON: Edit = {
