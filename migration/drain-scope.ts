@@ -4,13 +4,10 @@ import type { PoolPlan } from "../model/pool/pool-plan.ts";
 /**
  * The members whose drain has no scope, and counts as their pool's. Format 9 stores no scope, but a pool's drain left no
  * node out, and gave the same time and reason to all that had no drain. In doubt, a drain is the node's own.
- *
- * @param isFrozen a pool's drain still stores no scope, so its resume must end it even if it reached only one node
  */
 export function guessDrainedWithPool(
   members: readonly NodeRecord[],
   plan: PoolPlan | undefined,
-  isFrozen: boolean,
 ): readonly NodeRecord[] {
   const isWhole =
     plan === undefined ? members.every(({ drain }) => drain !== null) : plan.drained !== undefined;
@@ -30,5 +27,5 @@ export function guessDrainedWithPool(
   // A pool's drain with a reason gave it to all nodes.
   const reason = plan?.drained?.reason ?? "";
   if (most.length === next.length || (reason !== "" && reason !== most[0]?.drain?.reason)) return [];
-  return most.length > 1 || isFrozen || since === latest ? most : [];
+  return most.length > 1 || since === latest ? most : [];
 }

@@ -3,7 +3,6 @@ import { orderByArrival, step } from "./cycle.fixture.ts";
 import { FairPool, MINUTE_MS, ON_NOTICE, ON_TIMER, ONLY_DIRECTORY } from "./cycle.fair-pool.fixture.ts";
 import { checkpointStatus } from "./explain/checkpoint-status.ts";
 import { describeFairPreemption } from "./explain/fair-preemption.ts";
-import { FORMAT } from "../model/format.ts";
 import { SBATCH_SIGNAL_START } from "../model/job/saves-on-notice.ts";
 import { chooseCheckpoint } from "../state/resume-choice.ts";
 import { backfillsFor, mayBackfill, whyNeverPreempted } from "../state/protection.ts";
@@ -156,7 +155,7 @@ it("a mark on shared storage is shown as the job's save, whatever is written lat
 
 describe("a mark", () => {
   /** A job of bob needs the node of ada's job, which marks once. Times are minutes before the scheduler decides. */
-  function decide(markedAgo: number, queuedAgo: number, format: number = FORMAT): readonly string[] {
+  function decide(markedAgo: number, queuedAgo: number): readonly string[] {
     const pool = new FairPool(1, 0);
     pool.runOn("dev1", "ada", 4);
     const victim = pool.runOn("dev1", "ada", 4, ON_TIMER);
@@ -165,7 +164,6 @@ describe("a mark", () => {
       if (ago === markedAgo) pool.save(victim);
       pool.skip(MINUTE_MS);
     }
-    pool.state.setMesh({ ...pool.state.mesh!, format });
     return step(pool).filter((command) => !command.includes("nobody"));
   }
   const STOP = ["job 3 takes the place of 2 (fairShare) on dev1"];
@@ -176,10 +174,6 @@ describe("a mark", () => {
 
   it("counts if it came at most 5 minutes before the wait", () => {
     expect([decide(14, 10), decide(16, 10)]).toEqual([STOP, []]);
-  });
-
-  it("counts for only 5 minutes in a mesh of format 9", () => {
-    expect([decide(4, 40, 9), decide(6, 40, 9)]).toEqual([STOP, []]);
   });
 });
 

@@ -1,5 +1,4 @@
 import { faultsOfTrial, rulesOfTrial, type ParsedSweep } from "../../jobfile/sweep/sweep-file.ts";
-import { isFrozen } from "../../migration/frozen.ts";
 import type { Admitted } from "../../model/admitted.ts";
 import { defined } from "../../model/defined.ts";
 import type { Fault } from "../../model/fault.ts";
@@ -164,7 +163,7 @@ export class Admission {
   #admit(asked: JobSpec, details: Details): Verdict {
     const submitter = this.#caller;
     const confined = this.#confine(
-      this.#withKeptCopy(withSharing(this.#view, this.#withKnownChecks(asked), details.resumed)),
+      this.#withKeptCopy(withSharing(this.#view, asked, details.resumed)),
       submitter,
     );
     const spec = this.#withPersonalSecrets(confined, submitter, details.submittedAt);
@@ -173,21 +172,11 @@ export class Admission {
     );
   }
 
-  /** A node of the last release would go on after a failed step, and use /bin/sh, so one job would run in two ways. It always allows own builds. */
-  #withKnownChecks(asked: JobSpec): JobSpec {
-    if (this.#view.mesh === null || !isFrozen(this.#view.mesh)) return asked;
-    const { failFast: _, detectBash: __, ...spec } = asked;
-    if (spec.container === undefined) return spec;
-    const { allowsOwnBuilds: _own, ...container } = spec.container;
-    return { ...spec, container };
-  }
-
-  /** A node of the last release would leave such files inside the checkpoint directory. A map's items arrive after the restore. */
+  /** A map keeps no copy, because its items arrive after the restore. */
   #withKeptCopy(asked: JobSpec): JobSpec {
     const { keepsCopy: _, ...spec } = asked;
-    const { mesh } = this.#view;
     const hasCopy = spec.checkpoint !== undefined && hasCodeFolder(spec) && spec.items === undefined;
-    return hasCopy && mesh !== null && !isFrozen(mesh) ? { ...spec, keepsCopy: true } : spec;
+    return hasCopy ? { ...spec, keepsCopy: true } : spec;
   }
 
   /** New variables can run any code, with the personal secrets that the job has, or that a sweep's later trials will take. */

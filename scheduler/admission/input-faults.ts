@@ -1,6 +1,5 @@
 import type { Fault } from "../../model/fault.ts";
 import type { JobId } from "../../model/ids.ts";
-import { isFrozen } from "../../migration/frozen.ts";
 import { countIndexes } from "../../model/index-set.ts";
 import { findFolderInPlace } from "../../model/job/in-place.ts";
 import type { ArrayShape, JobSpec } from "../../model/job/job.ts";
@@ -8,8 +7,6 @@ import { adviseOtherDirectory, locateSaves, refusesSavesOf } from "../../model/j
 import { INPUT_TASKS_MAX } from "../../model/job/inputs.ts";
 import type { Sweep } from "../../model/job/sweep.ts";
 import { bestTrial } from "../../model/job/trial-ranking.ts";
-import { mayHaveMaskedValues } from "../../model/secrets/masked-values.ts";
-import { findSubmitter } from "../../state/change-target.ts";
 import type { StateView } from "../../state/state-view.ts";
 import { isOver } from "../../state/sweep-outcome.ts";
 
@@ -19,9 +16,7 @@ export interface Source {
 }
 
 /** A job by its number, with the spec of its `findSample`, or a job of the same submit. */
-export type Input =
-  | { readonly id: JobId; readonly sample: JobSpec | undefined; readonly mayGoUnscreened?: boolean }
-  | Source;
+export type Input = { readonly id: JobId; readonly sample: JobSpec | undefined } | Source;
 
 /** The job whose spec shows where the files of this job or sweep are. Of an ended job, that spec is only on the disk. */
 export function findSample(view: StateView, id: JobId) {
@@ -30,14 +25,11 @@ export function findSample(view: StateView, id: JobId) {
   return bestTrial(trials) ?? trials.find(({ removed }) => removed === undefined);
 }
 
-/** A fault for each job of `inputsFrom` that has no files to give to this user. */
-export function inputFaults(view: StateView, inputs: readonly Input[], user: string): readonly Fault[] {
+/** A fault for each job of `inputsFrom` that has no files to give. */
+export function inputFaults(view: StateView, inputs: readonly Input[]): readonly Fault[] {
   return inputs.flatMap((input, nth) => {
     const fault =
-      "id" in input
-        ? (sourceFault(view, input.id, input.sample) ??
-          (input.mayGoUnscreened ? secretFault(view, input.id, input.sample, user) : null))
-        : filesFault(input.spec.name, input);
+      "id" in input ? sourceFault(view, input.id, input.sample) : filesFault(input.spec.name, input);
     return fault === null ? [] : { path: `inputsFrom[${nth}]`, ...fault };
   });
 }
@@ -48,19 +40,11 @@ export function inputInPlaceFaults(
   inputs: readonly Input[],
   job: JobSpec,
 ): readonly Fault[] {
-  // Nodes of the last release would try to copy the inputs.
-  const isUpgraded = view.mesh !== null && !isFrozen(view.mesh);
   return inputs.flatMap((input, nth) => {
     const source = "id" in input ? (input.sample ?? view.array(input.id)?.spec) : input.spec;
     const isSameFolder = source !== undefined && findFolderInPlace(source) === findFolderInPlace(job);
-    if (isUpgraded && isSameFolder) return [];
+    if (isSameFolder) return [];
     const name = "id" in input ? input.id : input.spec.name;
-    if (isSameFolder)
-      return {
-        path: `inputsFrom[${nth}]`,
-        found: `job ${name} as an input of a job in place, and not all nodes are upgraded for that`,
-        allowed: `a dependency, since both jobs work in ${job.workingDirectory}: --after ${name}`,
-      };
     return {
       path: `inputsFrom[${nth}]`,
       found: `job ${name}, whose files would have to be copied into ${job.workingDirectory}, where this job runs in place`,
@@ -108,20 +92,6 @@ function sourceFault(view: StateView, id: JobId, spec: JobSpec | undefined): Omi
     };
   if ("together" in source) return filesFault(id, { spec: source.spec, array: source });
   return spec === undefined ? null : filesFault(id, { spec, array: null });
-}
-
-function secretFault(
-  view: StateView,
-  id: JobId,
-  sample: JobSpec | undefined,
-  user: string,
-): Omit<Fault, "path"> | null {
-  const [spec, owner] = [sample ?? view.array(id)?.spec, findSubmitter(view, id)];
-  if (owner === user || spec === undefined || !mayHaveMaskedValues(spec)) return null;
-  return {
-    found: `job ${id}, whose files may hold secrets of ${owner}, and not all nodes are upgraded to look for them`,
-    allowed: `a job of your own; or fetch its files, and upload those that you need: gpumesh job files get ${id}`,
-  };
 }
 
 function sweepFault(view: StateView, sweep: Sweep, spec: JobSpec | undefined): Omit<Fault, "path"> | null {

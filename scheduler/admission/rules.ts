@@ -4,12 +4,10 @@ import { faultsOfFileServers } from "../explain/file-servers.ts";
 import { faultsOfCopies } from "../explain/results.ts";
 import { placeFault, withoutRepeats } from "../../jobfile/components/component-documents.ts";
 import { isOutOfReach, listRivalPrograms } from "../../launch/append-arguments.ts";
-import { isFrozen } from "../../migration/frozen.ts";
 import type { Fault } from "../../model/fault.ts";
 import { jobId } from "../../model/ids.ts";
 import { describeCommand } from "../../model/job/describe-command.ts";
 import { runsInPlace } from "../../model/job/in-place.ts";
-import { hasInput, INPUT_TOO_EARLY } from "../../model/job/job-input.ts";
 import type { JobSpec } from "../../model/job/job.ts";
 import type { Link } from "../../model/job/link.ts";
 import { mayHideFailure } from "../../model/job/steps.ts";
@@ -69,7 +67,7 @@ export const RULES = {
   inputs: ({ view, inputs, links, spec, submittedBy }) => {
     const faults = runsInPlace(spec)
       ? inputInPlaceFaults(view, inputs, spec)
-      : [...inputFaults(view, inputs, submittedBy), ...inputSaveFaults(view, inputs, spec, submittedBy)];
+      : [...inputFaults(view, inputs), ...inputSaveFaults(view, inputs, spec, submittedBy)];
     return faults.length > 0 ? faults : awaitedFolderFaults(view, spec, submittedBy, links);
   },
   resumeArgs: ({ spec }) => resumeArgsFaults(spec),
@@ -77,19 +75,14 @@ export const RULES = {
   separateSaves: ({ spec }) => separateSaveFaults(spec),
   server: ({ view, spec, links }) => [
     ...awaitedServerFaults(view, spec, links),
-    ...ofEachComponent(spec, (one) => ownServerFaults(view, one)),
+    ...ofEachComponent(spec, ownServerFaults),
   ],
   deadline: ({ spec, now }) => deadlineFaults(spec, now),
-  limits: ({ view, spec }) => [
-    ...timeLimitFaults(view.mesh, spec),
-    ...ofEachComponent(spec, (one) => oomFaults(view, one)),
-  ],
+  limits: ({ view, spec }) => timeLimitFaults(view.mesh, spec),
   priority: ({ view, spec, isPriorityGranted }) => (isPriorityGranted ? [] : priorityFaults(view.mesh, spec)),
   identity: ({ view, spec }) => ofEachComponent(spec, (one) => identityFaults(view, one)),
-  secrets: ({ view, spec }) => [
-    ...ofEachComponent(spec, (one) => [...missingSecrets(view, one), ...poolSecretFaults(view, one)]),
-    ...stdinFaults(view, spec),
-  ],
+  secrets: ({ view, spec }) =>
+    ofEachComponent(spec, (one) => [...missingSecrets(view, one), ...poolSecretFaults(view, one)]),
   dataSets: ({ view, spec }) => [
     ...missingDataSets(view, spec),
     ...sourceFaults(spec),
@@ -177,18 +170,6 @@ function whyNotAppended(line: string): string | null {
   return isOutOfReach(line)
     ? "only if the script of bash -c is in single quotes, because the shell would keep the arguments for itself"
     : null;
-}
-
-/** Nodes of the last release would start the job without its input. */
-function stdinFaults({ mesh }: StateView, spec: JobSpec): readonly Fault[] {
-  return hasInput(spec) && mesh !== null && isFrozen(mesh) ? [INPUT_TOO_EARLY] : [];
-}
-
-/** The last release cannot store this property. */
-function oomFaults({ mesh }: StateView, { limits }: JobSpec): readonly Fault[] {
-  if (!limits?.allowOomKills || mesh === null || !isFrozen(mesh)) return [];
-  const allowed = "only once all nodes are upgraded. Remove it: until then, OOM kills are allowed";
-  return [{ path: "resources.allowOomKills", found: "true", allowed }];
 }
 
 /** The job mounts its pool's volumes as it does its own. */

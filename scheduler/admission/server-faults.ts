@@ -1,4 +1,3 @@
-import { isFrozen } from "../../migration/frozen.ts";
 import type { Fault } from "../../model/fault.ts";
 import { componentPath } from "../../model/job/component-path.ts";
 import type { JobSpec } from "../../model/job/job.ts";
@@ -45,21 +44,12 @@ function whyNoLinkedServers(view: StateView, spec: JobSpec, links: readonly Link
 }
 
 /** The faults of a plain job's or a component's own `ready` and `$PORT`. */
-export function ownServerFaults({ mesh }: StateView, spec: JobSpec): readonly Fault[] {
+export function ownServerFaults(spec: JobSpec): readonly Fault[] {
   const { ready, readyTimeout, environment, component } = spec;
   if (ready === undefined && readyTimeout !== undefined)
     return [
       { path: "readyTimeout", found: readyTimeout, allowed: "only with ready, such as --ready /health" },
     ];
-  if (
-    ((component ?? ready) !== undefined || listServers(spec).length > 0) &&
-    mesh !== null &&
-    isFrozen(mesh)
-  ) {
-    const allowed = "only once all nodes are upgraded: gpumesh mesh upgrade";
-    if (component !== undefined) return [{ path: "components", found: "components", allowed }];
-    return [{ path: ready === undefined ? "after" : "ready", found: "a readiness check", allowed }];
-  }
   if (
     (component ?? ready) !== undefined &&
     [...environment, ...(spec.secrets ?? [])].some(({ name }) => name === "PORT")

@@ -54,7 +54,7 @@ it("a gang that starts empty shares its folder, or is told why not", () => {
   const cluster = new TestCluster();
   const decide = (properties: string) => {
     const spec = admit(properties, {}, cluster);
-    return [spec.shared, warnOfSeparateFolders(cluster.state, spec)];
+    return [spec.shared, warnOfSeparateFolders(spec)];
   };
   expect(decide("nodes: 2")).toEqual([true, undefined]);
   expect(decide("nodes: 2, env: {OUT: $GPUMESH_ATTEMPT_DIR}")).toEqual([true, undefined]);
@@ -84,22 +84,14 @@ it.each([
     const view = { mesh, nodes, cloud: { plans: new Map([["rent", { provider }]]) } } as unknown as StateView;
     const spec = withSharing(view, { ...admit("pool: rent", {}), nodeCount: 2 });
     expect([spec.shared, spec.onOneMachine]).toEqual([true, onOneMachine]);
-    expect(warnOfSeparateFolders(view, spec)).toBeUndefined();
+    expect(warnOfSeparateFolders(spec)).toBeUndefined();
   },
 );
 
 it("a gang that enters a folder of its nodes shares no other", () => {
   const toolkit = { kind: "customToolkit", commandLine: "cd '/nfs' 2>/dev/null; ls" } as const;
   const spec = admit("nodes: 2", { toolkit });
-  expect([spec.shared, warnOfSeparateFolders(new TestCluster().state, spec)]).toEqual([undefined, undefined]);
-});
-
-it("a gang keeps separate folders during an upgrade, and is told", () => {
-  const { mesh, nodes, cloud } = new TestCluster().state;
-  const view = { mesh: { ...mesh, format: 1 }, nodes, cloud } as unknown as StateView;
-  const spec = withSharing(view, { ...admit("nodes: 1"), nodeCount: 2 });
-  expect(spec).not.toHaveProperty("sharedWorkingDirectory");
-  expect(warnOfSeparateFolders(view, spec)).toContain("upgrade is not finished: add --shared");
+  expect([spec.shared, warnOfSeparateFolders(spec)]).toEqual([undefined, undefined]);
 });
 
 const SHARED = { shared: true, sharedWorkingDirectory: true } as const;

@@ -1,4 +1,3 @@
-import { isFrozen } from "../../migration/frozen.ts";
 import { defined } from "../../model/defined.ts";
 import type { Fault } from "../../model/fault.ts";
 import { hasCodeFolder, namesJobTemp } from "../../model/job/code-folder.ts";
@@ -18,7 +17,7 @@ import type { StateView } from "../../state/state-view.ts";
 export function withSharing(view: StateView, asked: JobSpec, resumed?: JobSpec): JobSpec {
   const follows = resumed !== undefined && takesFoldersOf(asked, resumed);
   const { onOneMachine: _, ...spec } = follows ? withFoldersOf(asked, resumed) : asked;
-  if (!isGang(spec) || isUpgrading(view)) return spec;
+  if (!isGang(spec)) return spec;
   const isShared = spec.shared ?? (follows ? spec.sharedWorkingDirectory === true : sharesByDefault(spec));
   if (!isShared && spec.sharedWorkingDirectory !== true) return spec;
   return {
@@ -30,11 +29,10 @@ export function withSharing(view: StateView, asked: JobSpec, resumed?: JobSpec):
 }
 
 /** Tells an admitted gang that has separate folders without having chosen them; undefined for other jobs. */
-export function warnOfSeparateFolders(view: StateView, spec: JobSpec): string | undefined {
+export function warnOfSeparateFolders(spec: JobSpec): string | undefined {
   const isDecided = (spec.shared ?? spec.sharedWorkingDirectory ?? spec.resumes) !== undefined;
   if (isDecided || !isGang(spec) || !mayShare(spec)) return undefined;
-  const cause = isUpgrading(view) ? ", because the mesh's upgrade is not finished" : "";
-  return `each node has its own working directory, and sees no other node's files${cause}: add --shared for one folder, or --no-shared to keep them apart`;
+  return "each node has its own working directory, and sees no other node's files: add --shared for one folder, or --no-shared to keep them apart";
 }
 
 /** Only the main component's folder is saved, so a second program in a folder of its own would restart without its saves. */
@@ -52,11 +50,6 @@ export function separateSaveFaults(spec: JobSpec): readonly Fault[] {
       allowed: "a directory that all components see: a relative path with shared: true, or one on a volume",
     },
   ];
-}
-
-/** Nodes of the last release cannot share a folder without sshfs. */
-function isUpgrading({ mesh }: StateView): boolean {
-  return mesh !== null && isFrozen(mesh);
 }
 
 /** The components of a job count as one gang. */

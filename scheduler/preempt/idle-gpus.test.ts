@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { plan } from "../cycle.fixture.ts";
 import { FairPool, MINUTE_MS, ON_NOTICE } from "../cycle.fair-pool.fixture.ts";
 import { describeFairPreemption } from "../explain/fair-preemption.ts";
 import type { JobId } from "../../model/ids.ts";
@@ -93,15 +92,6 @@ describe("a short job", () => {
     const visibility = new Visibility(pool.state, "default");
     const why = describeFairPreemption({ view: pool.state, job: pool.job(test), now: pool.now, visibility });
     expect(why).toContain("could not return to node dev4");
-  });
-
-  it("preempts no gang of another user in a mesh of format 9", () => {
-    const { pool } = withGang();
-    pool.ask("bob", 1, FIVE_MINUTES);
-    pool.skip(2 * MINUTE_MS);
-    expect(plan(pool)).toMatchObject([{ victims: [{ rule: "shortJob" }] }]);
-    pool.state.setMesh({ ...pool.state.mesh!, format: 9 });
-    expect(plan(pool)).toEqual([]);
   });
 
   it("shares one stop with the other tests", () => {

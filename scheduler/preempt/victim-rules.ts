@@ -20,7 +20,6 @@ import { holdingOf, plus, requestedBy, type Holding, wholeHoldingOf } from "./sh
 import { whyNoReturn } from "./returns.ts";
 import { disk } from "../placement/filters/disk.ts";
 import { asInPool } from "../../model/job/components.ts";
-import { isFrozen } from "../../migration/frozen.ts";
 
 /** The rules of a fair pool for jobs of equal priority, in the order in which they are tried. */
 export const RULES_AMONG_EQUALS = ["consolidation", "fairShare", "longJob", "shortJob"] as const;
@@ -164,13 +163,9 @@ function buildPriorityRule({ job, priceOf }: Search): VictimRule {
 
 function listTargets({ job, plan }: Search, running: Iterable<JobRecord>, rule: FairRule): readonly Target[] {
   const { view, now } = plan;
-  // The state machine of 0.8.0 has no rule `shortJob`, and knows of no longer life for a mark during a wait.
-  const isOld = view.mesh !== null && isFrozen(view.mesh);
-  if (isOld && rule === "shortJob") return [];
-  const waiting = isOld ? { ...job, queuedFrom: now } : job;
   const targets: Target[] = [];
   for (const other of running) {
-    if (plan.isOver(whyProtected(view, other, waiting, rule, now))) targets.push({ job: other, rule });
+    if (plan.isOver(whyProtected(view, other, job, rule, now))) targets.push({ job: other, rule });
   }
   return targets;
 }

@@ -53,7 +53,7 @@ it.each<[string, string, Partial<JobSpec>, number, boolean]>([
   ["the limit of processes", "no more processes could be started", {}, 10, false],
   ["an allowed OOM kill", OOM, { limits: { allowOomKills: true } }, 10, false],
   ["an OOM kill in a map", OOM, { items: ITEMS }, 10, false],
-  ["an OOM kill during an upgrade", OOM, {}, 9, false],
+  ["an OOM kill in an attempt of a frozen format", OOM, {}, 9, false],
 ])("after %s, a command that succeeds gets a failure or a warning", async (_, limit, own, format, fails) => {
   const { spec, attempt } = await assignedEntry();
   const node = await nodeWith({

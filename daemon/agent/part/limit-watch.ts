@@ -49,7 +49,7 @@ export class LimitWatch {
 
   /**
    * Adds a failure to exits that are all good, if a process was killed for lack of memory. Slurm ends such a job as OUT_OF_MEMORY.
-   * A map counts its failed items instead.
+   * A map counts its failed items instead, and an attempt of a frozen format ends by the rules under which it began.
    */
   withOomKill(exits: readonly ReportedExit[], serves: (command: string) => boolean): readonly ReportedExit[] {
     const { spec, attempt } = this.#entry;

@@ -16,7 +16,6 @@ import { authorizeOwned } from "../middleware/ownership.ts";
 import { mustBeOwn } from "../middleware/workspace-scope.ts";
 import { located } from "../../../state/artifacts/holders.ts";
 import { authorizeUploads } from "./authorize-upload.ts";
-import { checkUpgraded } from "../jobs/job-secrets.ts";
 import { pinJobFolder } from "./pin-job-folder.ts";
 
 export async function setDataSet(
@@ -47,7 +46,6 @@ export async function setDataSet(
     await resultOf(storeOf(context).propose({ ...command, ...(workspace !== undefined && { workspace }) }));
   };
   if (from !== undefined) {
-    checkUpgraded(context, `the data set comes from ${from}`);
     const {
       content,
       files: count,

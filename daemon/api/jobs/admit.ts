@@ -1,4 +1,3 @@
-import { isFrozen } from "../../../migration/frozen.ts";
 import { status } from "@grpc/grpc-js";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { Admission, type Verdict } from "../../../scheduler/admission/admission.ts";
@@ -69,6 +68,5 @@ export async function loadResumed(store: Store, { resumes }: JobSpec): Promise<J
 async function loadInput(store: Store, id: JobId): Promise<Input> {
   const sample = findSample(store.view(), id);
   const whole = sample && (await store.wholeJob(sample));
-  const { mesh } = store.view();
-  return { id, sample: whole?.spec, mayGoUnscreened: mesh !== null && isFrozen(mesh) };
+  return { id, sample: whole?.spec };
 }

@@ -10,7 +10,6 @@ import { CallError } from "../../mesh/call-error.ts";
 import type { Store } from "../../state-store/store.ts";
 import { freshStore, settled, type ApiContext } from "../api-context.ts";
 import { listRetained, loadSourceJob } from "../data/locate-job-folder.ts";
-import { checkUpgraded } from "./job-secrets.ts";
 
 /** A client gives a call 5 s. */
 const WAIT_MS_MAX = 2_000;
@@ -25,7 +24,6 @@ export async function awaitCheckpoint(
 ): Promise<AwaitCheckpointReply> {
   const store = await freshStore(context);
   const job = await loadSourceJob(store, request.jobId);
-  checkUpgraded(context, "this waits for a checkpoint");
   checkHasSaves(job);
   const after = request.after ?? job.declaredSaves ?? 0;
   // A reader submits no job, and so needs nobody's disk space.

@@ -5,7 +5,6 @@ import { remarkOnRelease } from "../../../scheduler/explain/unreported-nodes.ts"
 import type { ChangeJobReply } from "../../../proto/gen/gpumesh/v1/ChangeJobReply.ts";
 import type { ChangeJobRequest__Output } from "../../../proto/gen/gpumesh/v1/ChangeJobRequest.ts";
 import { parseSweepFile } from "../../../jobfile/sweep/sweep-file.ts";
-import { isFrozen } from "../../../migration/frozen.ts";
 import type { Admitted, AdmittedChange } from "../../../model/admitted.ts";
 import { defined, given } from "../../../model/defined.ts";
 import { describeFault } from "../../../model/fault.ts";
@@ -18,7 +17,7 @@ import { listVariableNames } from "../../../model/secrets/hidden-variables.ts";
 import { MASKED_PREFIX } from "../../../model/secrets/masked-values.ts";
 import { namesOfSecrets } from "../../../model/secrets/secret.ts";
 import { ownerOfJob } from "../../security/sealing.ts";
-import { checkUpgraded, sealVariables } from "./job-secrets.ts";
+import { sealVariables } from "./job-secrets.ts";
 import { checkChangedReferences } from "../../../scheduler/admission/references.ts";
 import { brokenDependency } from "../../../state/dependencies.ts";
 import type { StateView } from "../../../state/state-view.ts";
@@ -119,7 +118,7 @@ async function admitUpdate(context: ApiContext, request: Request, by: Principal)
     await checkNewContent(context, jobId(request.jobId), target, typed, by);
   }
   const asked = sealUpdate(context, request, target, typed);
-  if (asked.expose !== undefined) authorizeExposure(storeOf(context).view(), request.jobId, affected, by);
+  if (asked.expose !== undefined) authorizeExposure(request.jobId, affected, by);
   const admitter = new Admitter(context, by);
   let update: Admitted<JobUpdate> | undefined;
   for (const job of affected) {
@@ -133,7 +132,6 @@ async function admitUpdate(context: ApiContext, request: Request, by: Principal)
 
 /** The caller must not give away, or gain, a right that the caller lacks. */
 function authorizeExposure(
-  { mesh }: StateView,
   id: number,
   jobs: readonly Pick<JobRecord, "submittedBy" | "spec">[],
   by: Principal,
@@ -142,11 +140,6 @@ function authorizeExposure(
     throw new CallError(
       status.PERMISSION_DENIED,
       `job ${id} was not updated: only its submitter, logged in, or an operator of the whole mesh may expose its ports`,
-    );
-  if (mesh !== null && isFrozen(mesh))
-    throw new CallError(
-      status.FAILED_PRECONDITION,
-      `job ${id} was not updated: --expose needs the new gpumesh on all nodes; finish the upgrade first`,
     );
 }
 
@@ -214,8 +207,7 @@ function sealUpdate(
   const sealed = secrets.filter(({ name }) =>
     env.some((one) => one.name === name || MASKED_PREFIX + one.name === name),
   );
-  if (sealed[0] === undefined) return update;
-  checkUpgraded(context, `the update gives the secret ${sealed[0].name} a value`);
+  if (sealed.length === 0) return update;
   const plain = env.filter(({ name }) => !sealed.some((one) => one.name === name));
   return { ...update, env: plain, secrets: sealed };
 }

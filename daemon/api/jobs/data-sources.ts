@@ -3,7 +3,6 @@ import type { JobData, JobSpec } from "../../../model/job/job.ts";
 import type { Principal } from "../../../model/users/principal.ts";
 import { authorityKeyOf, storeOf, type ApiContext } from "../api-context.ts";
 import { parseHubLogin, pinHubSource, type HubLogin } from "./hub-source.ts";
-import { checkUpgraded } from "./job-secrets.ts";
 import { describeSource, withPinnedSource } from "../../../model/data/data-set.ts";
 import { findHolder, findPersonalSecret } from "../../../model/secrets/personal.ts";
 import { HUB_TOKEN } from "../../../model/secrets/secret.ts";
@@ -36,11 +35,9 @@ export class SourcePinner {
     const { requestId } = request;
     const { hubToken: _, ...spec } = asked;
     const sources = spec.data?.filter(({ from }) => from !== undefined) ?? [];
-    const [first] = sources;
     const store = storeOf(this.#context);
     // A repeated request gets its first answer, whatever has become of its sources.
-    if (first === undefined || store.view().madeByRequest(requestId) !== null) return spec;
-    checkUpgraded(this.#context, `the job reads ${first.from}`);
+    if (sources.length === 0 || store.view().madeByRequest(requestId) !== null) return spec;
     const login = sources.some(({ from }) => from?.startsWith(HUB_SCHEME))
       ? this.#chooseLogin(spec, request)
       : undefined;

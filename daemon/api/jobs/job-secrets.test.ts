@@ -103,29 +103,10 @@ it("a stored job's plain credential is not shown, and goes into no other user's 
   expect(opened(2)).toEqual({ HF_TOKEN: "hunter2" });
 });
 
-it("during a rolling upgrade, takes ordinary jobs, and refuses what the last release would misread", async () => {
-  const { context, state, submit, find } = await meshWith(WITH_SECRET);
-  if (state.mesh) state.setMesh({ ...state.mesh, format: 9 });
-  await submit("request-2", "env: {HF_TOKEN: a, URL: $HF_TOKEN}");
-  expect(find(2).spec.environment).toHaveLength(2);
-  await expect(submit("request-3", "secrets: {A: {value: $B, expand: true}}")).rejects.toThrow(
-    "mesh upgrade",
-  );
-  expect(await submit("request-5", "ready: /health")).toMatchObject({
-    faults: [{ path: "ready", allowed: expect.stringContaining("mesh upgrade") }],
-  });
-  const variables = { set: [variable("MINE")], unset: [] };
-  await expect(
-    changeJob(context, { requestId: "request-4", jobId: 1, action: "update", variables }, ann),
-  ).rejects.toThrow("mesh upgrade");
-});
-
-it("lets a job with a checkpoint keep its copy only once the upgrade is over", async () => {
-  const { state, submit, find } = await meshWith("checkpoint: out");
+it("lets only a job with a checkpoint keep its copy", async () => {
+  const { submit, find } = await meshWith("checkpoint: out");
   await submit("request-2", "");
-  if (state.mesh) state.setMesh({ ...state.mesh, format: 9 });
-  await submit("request-3", "checkpoint: out");
-  expect([1, 2, 3].map((id) => find(id).spec.keepsCopy)).toEqual([true, undefined, undefined]);
+  expect([1, 2].map((id) => find(id).spec.keepsCopy)).toEqual([true, undefined]);
 });
 
 it.each([

@@ -7,10 +7,9 @@ import { listComponents } from "../../../model/job/components.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
 import { hideVariables, isCredential } from "../../../model/secrets/hidden-variables.ts";
 import { withMaskedCopies, withoutMaskedPrefix } from "../../../model/secrets/masked-values.ts";
-import { placeOfSecret, withValues, type Secret } from "../../../model/secrets/secret.ts";
+import { placeOfSecret, withValues } from "../../../model/secrets/secret.ts";
 import { seal } from "../../security/sealing.ts";
 import { CallError } from "../../mesh/call-error.ts";
-import { isOfFrozenMesh } from "../../state-store/migrating-state.ts";
 import { authorityKeyOf, storeOf, type ApiContext } from "../api-context.ts";
 
 export const secretValueSchema = text("a value");
@@ -65,41 +64,19 @@ export function sealVariables(
   const store = storeOf(context);
   const sealed = hideVariables(
     withMaskedCopies(spec, names),
-    (one) =>
-      names.has(one.name) ||
-      names.has(withoutMaskedPrefix(one.name)) ||
-      (hidesCredentials(context) && isCredential(one)),
+    (one) => names.has(one.name) || names.has(withoutMaskedPrefix(one.name)) || isCredential(one),
     ({ name, value }) => seal(authorityKeyOf(store), { owner, name }, value),
   );
-  checkSecrets(context, sealed);
+  checkSecrets(sealed);
   return sealed;
 }
 
 /** Throws a CallError for a job whose secrets the nodes could not take. */
-export function checkSecrets(context: Pick<ApiContext, "store">, spec: JobSpec): void {
-  for (const { secrets = [] } of listComponents(spec)) checkOwnSecrets(context, secrets);
-}
-
-function checkOwnSecrets(context: Pick<ApiContext, "store">, secrets: readonly Secret[]): void {
-  if (secrets.length > LIST_ENTRIES_MAX)
-    throw new CallError(
-      status.INVALID_ARGUMENT,
-      `the job would have ${secrets.length} secrets: give at most ${LIST_ENTRIES_MAX}`,
-    );
-  const expanding = secrets.find(({ expand }) => expand);
-  if (expanding) checkUpgraded(context, `the secret ${expanding.name} refers to a variable`);
-}
-
-/** Nodes of the last release let no variable refer to a secret, so its jobs keep their plain variables for now. */
-export function hidesCredentials(context: Pick<ApiContext, "store">): boolean {
-  return !isOfFrozenMesh(storeOf(context).view());
-}
-
-/** Throws a CallError during a rolling upgrade. */
-export function checkUpgraded(context: Pick<ApiContext, "store">, what: string): void {
-  if (isOfFrozenMesh(storeOf(context).view()))
-    throw new CallError(
-      status.FAILED_PRECONDITION,
-      `${what}, which works only once all nodes are upgraded: finish the upgrade with gpumesh mesh upgrade`,
-    );
+export function checkSecrets(spec: JobSpec): void {
+  for (const { secrets = [] } of listComponents(spec))
+    if (secrets.length > LIST_ENTRIES_MAX)
+      throw new CallError(
+        status.INVALID_ARGUMENT,
+        `the job would have ${secrets.length} secrets: give at most ${LIST_ENTRIES_MAX}`,
+      );
 }

@@ -10,7 +10,6 @@ import { abortedBy, writeAll } from "../../mesh/server-streams.ts";
 import { freshStore, type ApiContext } from "../api-context.ts";
 import { askLeader } from "../middleware/ask-leader.ts";
 import type { JobReader } from "./job-reader.ts";
-import { checkUpgraded } from "./job-secrets.ts";
 import type { Neighbours } from "./locate-files.ts";
 import { refuseRemoved } from "./read-log.ts";
 import { relayFirst, sourceAt } from "./relay-first.ts";
@@ -55,7 +54,6 @@ export async function locateUpload(
   { jobId: id, data: name }: ReadJobUploadRequest__Output,
 ): Promise<Content> {
   const view = (await freshStore(context)).view();
-  checkUpgraded(context, `you have asked for the uploads of job ${id}`);
   const { code, data = [] } = (view.job(jobId(id)) ?? view.array(jobId(id)))?.spec ?? {};
   const content = name === "" ? code : data.find((one) => one.upload && one.name === name)?.content;
   if (content === undefined && name === "") return {};

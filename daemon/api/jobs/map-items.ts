@@ -8,9 +8,7 @@ import { jobSpec } from "../../../model/job/job-spec.ts";
 import { isTerminal, type JobSpec, type JobState } from "../../../model/job/job.ts";
 import { defined } from "../../../model/defined.ts";
 import type { Fault } from "../../../model/fault.ts";
-import { isFrozen } from "../../../migration/frozen.ts";
 import { countAllowedFailures } from "../../../state/array-outcome.ts";
-import type { StateView } from "../../../state/state-view.ts";
 import { CallError } from "../../mesh/call-error.ts";
 
 type Request = Pick<SubmitJobRequest__Output, "array" | "items">;
@@ -24,7 +22,6 @@ export function requestedArray({ array, items }: Request): string {
 
 /** Throws a CallError if the items are malformed, or if the job cannot take any. */
 export function requestedItems(
-  { mesh }: StateView,
   { items }: Request,
   spec: JobSpec,
 ): Pick<JobSpec, "items" | "maxFailures" | "countsFailedItems"> {
@@ -33,32 +30,15 @@ export function requestedItems(
   if (!parsed.success)
     throw refusal(parsed.error.issues.map(({ path, message }) => `${path.join(".")}: ${message}`).join("; "));
   checkTakesItems(spec);
-  // A voter of the last release would let the map succeed, whatever these say.
-  if (mesh !== null && isFrozen(mesh)) return { items: parsed.data };
   const maxFailures = spec.maxFailures ?? (items.allMustSucceed ? undefined : items.maxFailures);
   return defined({ items: parsed.data, maxFailures, countsFailedItems: true as const });
 }
 
 /** The faults of a job's `maxFailures`. */
-export function checkFailureLimit({ mesh }: StateView, spec: JobSpec, isArray: boolean): readonly Fault[] {
-  if (spec.maxFailures === undefined) return [];
-  const path = "maxFailures";
-  if (!isArray)
-    return [
-      {
-        path,
-        found: "a single job",
-        allowed: "an array or a sweep: add --array or --param; to repeat one job that fails, use --retries",
-      },
-    ];
-  if (mesh === null || !isFrozen(mesh)) return [];
-  return [
-    {
-      path,
-      found: "a mesh whose upgrade is not finished",
-      allowed: "no limit, until all nodes are upgraded: gpumesh mesh upgrade",
-    },
-  ];
+export function checkFailureLimit(spec: JobSpec, isArray: boolean): readonly Fault[] {
+  if (spec.maxFailures === undefined || isArray) return [];
+  const allowed = "an array or a sweep: add --array or --param; to repeat one job that fails, use --retries";
+  return [{ path: "maxFailures", found: "a single job", allowed }];
 }
 
 /** Throws a CallError if the job cannot be a map. */

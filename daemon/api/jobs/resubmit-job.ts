@@ -49,7 +49,6 @@ import { queue } from "./submit-calls.ts";
 import { whyNotWhole } from "../../../state/components.ts";
 import { openDependencies } from "../../../state/dependencies.ts";
 import { followReruns, isMeetable, type Unmet } from "../../../state/reruns.ts";
-import { isFrozen } from "../../../migration/frozen.ts";
 import type { StateView } from "../../../state/state-view.ts";
 import { ExportCheck } from "./export-check.ts";
 import { noteSameSetups } from "./same-setups.ts";
@@ -201,7 +200,7 @@ async function rerun(
   if (changed.kind === "faults") return { jobId: 0, faults: [...changed.faults] };
   const faults = [
     ...checkChangedReferences(store.view().mesh, unchanged, changed.spec),
-    ...checkFailureLimit(store.view(), changed.spec, array !== null),
+    ...checkFailureLimit(changed.spec, array !== null),
   ];
   if (faults.length > 0) return { jobId: 0, faults };
   const noted = noteSameSetups(changed.spec, unchanged, earlier.spec.resumes);
@@ -214,7 +213,7 @@ async function rerun(
     secrets: { HF_TOKEN: hubToken, [OWN_ENDPOINT_KEY]: hubEndpoint },
     earlier: { endpoint, token },
   });
-  const marked = asRerunOf(store.view(), pinned, earlier);
+  const marked = { ...pinned, rerunOf: pinned.rerunOf ?? earlier.id };
   const spec = sealVariables(context, marked, requestId, new Set([...secretNames, ...hidden]));
   const inputs = await loadInputs(store, spec);
   const resumed = await loadResumed(store, spec);
@@ -225,7 +224,7 @@ async function rerun(
   const job = { kind: "job", requestId, spec: outcome.value, array } as const;
   const ofExport = await new ExportCheck(context).check(requestId, job.spec);
   const ofStop = warnNewJobOfStop(store.view(), job.spec, user.name, context.now());
-  const ofFolders = warnOfSeparateFolders(store.view(), job.spec);
+  const ofFolders = warnOfSeparateFolders(job.spec);
   const warning = joinWarnings(
     changed.warning,
     warnOfLeftSweep(earlier),
@@ -414,11 +413,6 @@ function standalone(view: StateView, spec: JobSpec, array: ArrayShape | null): J
       open.has(one.job) || spec.inputsFrom?.includes(one.job) || !isMeetable(view, one, array?.indexes),
   );
   return kept.length === 0 ? same : { ...same, after: kept };
-}
-
-/** Voters of the last release do not know the field. */
-function asRerunOf({ mesh }: StateView, spec: JobSpec, { id }: Earlier): JobSpec {
-  return mesh === null || isFrozen(mesh) ? spec : { ...spec, rerunOf: spec.rerunOf ?? id };
 }
 
 function refuseResumeOfTasks(store: Store, id: number): CallError {

@@ -46,7 +46,7 @@ import { defined } from "../../../model/defined.ts";
 import { warnNewJobOfStop } from "../../../scheduler/explain/planned-stops.ts";
 import { adviseDeclaringSaves } from "../../../scheduler/explain/undeclared-saves.ts";
 import { warnOfSeparateFolders } from "../../../scheduler/admission/sharing.ts";
-import { joinWarnings, warnOfMissingChain } from "./warnings.ts";
+import { joinWarnings } from "./warnings.ts";
 import { SourcePinner } from "./data-sources.ts";
 import { parseJobSource } from "../../../model/data/job-source.ts";
 
@@ -165,9 +165,9 @@ async function submitAll(
       const ofExport = spec.export && (await exportCheck.check(requestId, spec));
       const view = storeOf(context).view();
       const ofStop = warnNewJobOfStop(view, spec, user.name, context.now());
-      const ofFolders = warnOfSeparateFolders(view, spec);
-      const [ofSaves, ofChain] = [adviseDeclaringSaves(view, spec), warnOfMissingChain(view, spec)];
-      warnings.set(job, joinWarnings(warning, ofFolders, ofExport, ofSaves, ofStop, ofChain));
+      const ofFolders = warnOfSeparateFolders(spec);
+      const ofSaves = adviseDeclaringSaves(view, spec);
+      warnings.set(job, joinWarnings(warning, ofFolders, ofExport, ofSaves, ofStop));
     }
     const sourcesFirst = resolveNames(jobs.filter((job) => job.kind === "job")).keys();
     await Promise.all(
@@ -260,9 +260,9 @@ async function parse(
   if ("length" in declared) return { kind: "faults", faults: declared };
   const spec = sealVariables(context, declared, requestId);
   const code = codeOf(request);
-  const ofLimit = checkFailureLimit(storeOf(context).view(), spec, array !== null);
+  const ofLimit = checkFailureLimit(spec, array !== null);
   if (ofLimit.length > 0) return { kind: "faults", faults: ofLimit };
-  const map = requestedItems(storeOf(context).view(), request, spec);
+  const map = requestedItems(request, spec);
   await authorizeUploads(context, user, [code.code, map.items?.content]);
   const { warning: ofSource, ...resumes } = await resolveResumeFrom(context, spec, array !== null, user);
   const complete = withSubmitterFacts(

@@ -196,14 +196,6 @@ it("refuses a checkpoint that would lack the saves of a component with a folder 
   expect((await submit({ ...job, shared: undefined })).faults).toEqual([]);
 });
 
-it("refuses components during a rolling upgrade", async () => {
-  const { state, submit } = await openMesh();
-  if (state.mesh) state.setMesh({ ...state.mesh, format: 9 });
-  expect((await submit({ components: { a: train, b: train } })).faults).toMatchObject([
-    { path: "components", allowed: expect.stringContaining("mesh upgrade") },
-  ]);
-});
-
 it("takes a job with components in a pipeline, unless one has the name of an awaited server", async () => {
   const { context, request, find } = await openMesh();
   const pipeline = async (name: string) => {

@@ -92,7 +92,7 @@ export function sweepSecrets(
   if (first.kind === "faults") return undefined;
   const spec = withSecrets(context, first.spec, credentials, own, requestId);
   if ("length" in spec) throw new CallError(status.INVALID_ARGUMENT, spec.map(describeFault).join("; "));
-  checkSecrets(context, spec);
+  checkSecrets(spec);
   const sealed = listSecretsByComponent(spec).filter((secret) => "sealed" in secret);
   return sealed.length > 0 ? sealed : undefined;
 }

@@ -30,7 +30,6 @@ import {
   sweepSecrets,
   sweepSources,
 } from "./sweep-attachments.ts";
-import { hidesCredentials } from "./job-secrets.ts";
 import { findHolder, presentResults, withLiveReading } from "./present-trials.ts";
 import { defined } from "../../../model/defined.ts";
 import { confinementOf, findSubmitterRights } from "../../../model/users/confinement.ts";
@@ -45,7 +44,7 @@ import { checkSweepReferences } from "../../../scheduler/admission/references.ts
 import { adviseDeclaringSaves } from "../../../scheduler/explain/undeclared-saves.ts";
 import { listTrialWarnings } from "./present-warnings.ts";
 import { warnOfSeparateFolders } from "../../../scheduler/admission/sharing.ts";
-import { joinWarnings, warnOfMissingChain } from "./warnings.ts";
+import { joinWarnings } from "./warnings.ts";
 
 const SWEEPS_LISTED_MAX = 200;
 
@@ -61,9 +60,7 @@ export async function createSweep(
   const requestId = ownRequestId(storeOf(context).view(), request.requestId, submittedBy);
   const kept = fileToKeep(sweepFile, submittedBy.workspace);
   if (kept.kind === "faults") return { jobId: 0, faults: [...kept.faults] };
-  const { file, credentials } = hidesCredentials(context)
-    ? splitOffCredentials(kept.file)
-    : { file: kept.file, credentials: new Map<string, string>() };
+  const { file, credentials } = splitOffCredentials(kept.file);
   const parsed = parseSweepFile(file);
   if (parsed.kind === "faults") return { jobId: 0, faults: [...parsed.faults] };
   const sources = await sweepSources(context, { ...request, requestId }, parsed, submittedBy);
@@ -92,9 +89,8 @@ export async function createSweep(
   if (context.isDryRun) return { jobId: 0, faults: [] };
   const ofExport = unchecked ?? (first && describeSkippedExport(storeOf(context).view(), first));
   const ofSaves = first && adviseDeclaringSaves(storeOf(context).view(), first);
-  const ofFolders = first && warnOfSeparateFolders(storeOf(context).view(), first);
-  const ofChain = first && warnOfMissingChain(storeOf(context).view(), first);
-  const warning = joinWarnings(ofFile, ofFolders, ofExport, ofSaves, ofChain);
+  const ofFolders = first && warnOfSeparateFolders(first);
+  const warning = joinWarnings(ofFile, ofFolders, ofExport, ofSaves);
   const inputs = defined({ inputsFrom: first?.inputsFrom });
   const rights = { ...confinementOf(submittedBy), credential: submittedBy.credential };
   const sweep = { name, file, trials, atOnce, ...rules, ...attached, ...inputs, ...rights };

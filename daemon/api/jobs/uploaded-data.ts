@@ -1,12 +1,11 @@
 import { status } from "@grpc/grpc-js";
 import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
-import { isFrozen } from "../../../migration/frozen.ts";
 import { withUploadedData } from "../../../model/data/project-data.ts";
 import { jobSpec } from "../../../model/job/job-spec.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
 import type { Principal } from "../../../model/users/principal.ts";
 import { CallError } from "../../mesh/call-error.ts";
-import { storeOf, type ApiContext } from "../api-context.ts";
+import { type ApiContext } from "../api-context.ts";
 import { authorizeUploads } from "../data/authorize-upload.ts";
 
 /** The job with the request's data folders. Throws a CallError for one that is malformed, or that the user may not name. */
@@ -26,12 +25,6 @@ export async function attachData(
       "invalid uploaded_data field: upload each folder with PutTree or PutContent, and pass its result unchanged",
     );
   });
-  const { mesh } = storeOf(context).view();
-  if (mesh !== null && isFrozen(mesh) && uploads.some(({ content }) => !content.tree))
-    throw new CallError(
-      status.FAILED_PRECONDITION,
-      "data folders from Python or PutContent need the new gpumesh on all nodes; an operator can finish the upgrade: gpumesh mesh upgrade",
-    );
   const attached = withUploadedData(spec, uploads);
   await authorizeUploads(context, user, attached.data?.map(({ content }) => content) ?? []);
   return attached;

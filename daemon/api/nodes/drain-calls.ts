@@ -1,6 +1,5 @@
 import { status } from "@grpc/grpc-js";
 import { unknownName } from "../../../jobfile/nearest-name.ts";
-import { isFrozen } from "../../../migration/frozen.ts";
 import { DRAINER, type DrainNodes } from "../../../model/node/drain-command.ts";
 import { nodeId, poolId, type NodeId, type PoolId } from "../../../model/ids.ts";
 import type { ClearNodesRequest__Output } from "../../../proto/gen/gpumesh/v1/ClearNodesRequest.ts";
@@ -33,17 +32,14 @@ export async function drainNodes(
   if (deadlineAfterMs < 0 || deadlineAfterMs > DEADLINE_AFTER_MAX_MS)
     throw invalid(`deadline_after_ms is ${deadlineAfterMs} ms; it must be 0 to 30 days`);
   const store = await freshStore(context);
-  const { nodes, drainedAlone, drainedWithPool: _, ...pool } = nodesMeant(store, request);
+  const { nodes, drainedAlone, ...pool } = nodesMeant(store, request);
   // The drain for a cloud's notice ends with the notice, so it cannot stand for the pool's.
   const kept = drainedAlone.filter(({ drain }) => drain.by !== DRAINER);
-  const { mesh } = store.view();
   const scope = request.pool === "" ? "node" : "pool";
   const at = context.now();
   const deadline = deadlineAfterMs === 0 ? null : at + deadlineAfterMs;
   const asked = { requestId, nodes: exclude(nodes, kept), by: user.name, reason, deadline, ...pool };
-  await resultOf(
-    store.propose({ kind: "drainNodes", at, ...asked, ...(mesh && !isFrozen(mesh) && { scope }) }),
-  );
+  await resultOf(store.propose({ kind: "drainNodes", at, ...asked, scope }));
   return {
     nodes: asTheyAre(context, store, nodes),
     remarks: describeKept(kept, (names) => `to move the jobs: gpumesh node drain ${names} --move`),
@@ -57,14 +53,11 @@ export async function resumeNodes(
   const { requestId } = request;
   checkRequestId(requestId);
   const store = await freshStore(context);
-  const { nodes, drainedAlone, drainedWithPool, ...pool } = nodesMeant(store, request);
+  const { nodes, drainedAlone, ...pool } = nodesMeant(store, request);
   const remarks =
     request.pool === ""
       ? describeDrainedPools(store, nodes)
-      : [
-          ...describeKept(drainedAlone, (names) => `to end it: gpumesh node resume ${names}`),
-          ...describeDoubt(drainedWithPool),
-        ];
+      : describeKept(drainedAlone, (names) => `to end it: gpumesh node resume ${names}`);
   const asked = { requestId, nodes: exclude(nodes, drainedAlone), ...pool };
   await resultOf(store.propose({ kind: "resumeNodes", at: context.now(), ...asked }));
   return { nodes: asTheyAre(context, store, nodes), remarks };
@@ -89,7 +82,7 @@ export async function clearNodes(
   return { nodes: asTheyAre(context, store, nodes) };
 }
 
-type Target = Pick<DrainNodes, "nodes" | "pool"> & Pick<PoolDrain, "drainedAlone" | "drainedWithPool">;
+type Target = Pick<DrainNodes, "nodes" | "pool"> & Pick<PoolDrain, "drainedAlone">;
 
 function exclude(nodes: readonly NodeId[], kept: readonly DrainedNode[]): readonly NodeId[] {
   return [...new Set(nodes).difference(new Set(kept.map(({ id }) => id)))];
@@ -108,14 +101,6 @@ function describeKept(kept: readonly DrainedNode[], advise: (names: string) => s
   });
 }
 
-/** Without a scope, a pool's drain that reached one node looks like that node's own. */
-function describeDoubt([node, ...others]: readonly DrainedNode[]): string[] {
-  if (node === undefined || others.length > 0 || node.drain.scope !== undefined) return [];
-  return [
-    `the drain of ${node.id} ${describeOrigin(node)} has ended too; if it was the node's own: gpumesh node drain ${node.id}`,
-  ];
-}
-
 /** Names the pools whose drain goes on after a resume of these nodes. */
 function describeDrainedPools(store: Store, resumed: readonly NodeId[]): string[] {
   const { nodes, cloud } = store.view();
@@ -131,9 +116,9 @@ function describeDrainedPools(store: Store, resumed: readonly NodeId[]): string[
 }
 
 function readPoolDrain(store: Store, pool: PoolId): PoolDrain {
-  const { nodes, cloud, mesh } = store.view();
+  const { nodes, cloud } = store.view();
   const all = [...nodes.values()].filter(({ facts }) => facts?.pool === pool);
-  return findPoolDrain(all, cloud.plans.get(pool), mesh);
+  return findPoolDrain(all, cloud.plans.get(pool));
 }
 
 /** The nodes of a request that names them, or their pool. */
@@ -141,13 +126,12 @@ function nodesMeant(
   store: Store,
   request: { readonly nodes: readonly string[]; readonly pool: string },
 ): Target {
-  if (request.pool === "")
-    return { nodes: knownNodes(store, request.nodes), drainedAlone: [], drainedWithPool: [] };
+  if (request.pool === "") return { nodes: knownNodes(store, request.nodes), drainedAlone: [] };
   if (request.nodes.length > 0) throw invalid("give nodes or a pool, not both");
   const { nodes, cloud } = store.view();
   const pool = poolId(request.pool);
-  const { members, drainedAlone, drainedWithPool } = readPoolDrain(store, pool);
-  const target = { nodes: members.map(({ id }) => id), drainedAlone, drainedWithPool };
+  const { members, drainedAlone } = readPoolDrain(store, pool);
+  const target = { nodes: members.map(({ id }) => id), drainedAlone };
   if (cloud.plans.has(pool)) return { ...target, pool };
   if (members.length > 0) return target;
   const pools = [...nodes.values()].flatMap(({ facts }) => facts?.pool ?? []);

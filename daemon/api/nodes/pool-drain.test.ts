@@ -1,9 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { beforeEach, describe, expect, it } from "vitest";
-import { FORMAT } from "../../../model/format.ts";
 import { nodeId } from "../../../model/ids.ts";
 import type { ListNodesReply } from "../../../proto/gen/gpumesh/v1/ListNodesReply.ts";
-import type { State } from "../../../state/state.ts";
 import { hashSecret } from "../../security/join-token.ts";
 import type { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import type { ApiContext } from "../api-context.ts";
@@ -34,9 +32,10 @@ function resume(target: typeof ONE): Promise<ListNodesReply> {
   return resumeNodes(context, { ...target, requestId: randomUUID() });
 }
 
-function setFormat(format: number): void {
-  const state = store.view() as State;
-  if (state.mesh) state.setMesh({ ...state.mesh, format });
+/** As the releases of the frozen formats stored each drain. */
+async function drainWithoutScope(names: readonly string[], reason: string): Promise<void> {
+  const asked = { requestId: randomUUID(), nodes: names.map(nodeId), by: "ann", reason, deadline: null };
+  await propose(store, { kind: "drainNodes", at: context.now(), ...asked });
 }
 
 async function isPoolDrained(): Promise<boolean | undefined> {
@@ -44,21 +43,18 @@ async function isPoolDrained(): Promise<boolean | undefined> {
 }
 
 describe.each([
-  ["in this format", FORMAT, FORMAT, FORMAT],
-  ["if the node was drained before the upgrade", 9, FORMAT, FORMAT],
-])("%s", (_, atNodeDrain, atPoolDrain, atResume) => {
+  ["with its scope", () => drain(ONE, "bad riser")],
+  ["without a scope", () => drainWithoutScope(["one"], "bad riser")],
+])("a node that was drained %s", (_, drainNode) => {
   it("a pool's drain and resume leave a node's own drain alone, and say so", async () => {
-    setFormat(atNodeDrain);
-    await drain(ONE, "bad riser");
+    await drainNode();
     expect(await isPoolDrained()).toBe(false);
-    setFormat(atPoolDrain);
     await drain(POOL, "power cut");
     const own = { name: "one", drain: { reason: "bad riser", deadlineMs: 0 } };
     expect(await drain(POOL, "", 1)).toMatchObject({
       nodes: [own, { name: "two", drain: { reason: "power cut", deadlineMs: expect.any(Number) as number } }],
       remarks: [expect.stringMatching(/^one .*bad riser.*gpumesh node drain one/)],
     });
-    setFormat(atResume);
     expect(await isPoolDrained()).toBe(true);
     expect(await resume(POOL)).toMatchObject({
       nodes: [own, { name: "two", drain: null }],
@@ -94,51 +90,25 @@ it("a cloud's notice that brings the deadline forward leaves the drain the pool'
   expect((await resume(POOL)).nodes).toMatchObject([{ drain: null }, { drain: null }]);
 });
 
-describe("drains of format 9", () => {
-  beforeEach(() => setFormat(9));
+describe("drains without a scope", () => {
   const KEPT = { drain: expect.objectContaining({ by: "ann" }) as object };
 
-  it.each([9, FORMAT])("a pool's drain ends in format %i, also after a second one", async (format) => {
-    await drain(POOL, "power cut");
-    await drain(POOL, "", 1);
-    setFormat(format);
+  it("a pool's drain ends, also after a second one", async () => {
+    await drainWithoutScope(["one", "two"], "power cut");
+    await drainWithoutScope(["one", "two"], "");
     expect(await resume(POOL)).toMatchObject({ nodes: [{ drain: null }, { drain: null }], remarks: [] });
   });
 
-  it("during the upgrade, a pool's drain that reached one node ends, with a remark", async () => {
-    await drain(ONE, "bad riser");
-    await drain(POOL, "power cut");
-    expect(await resume(POOL)).toMatchObject({
-      nodes: [KEPT, { drain: null }],
-      remarks: [expect.stringMatching(/^one keeps/), expect.stringMatching(/two .*power cut.* has ended/)],
-    });
-  });
-
-  it("nodes that were drained one by one stay drained after the upgrade", async () => {
-    await drain(ONE, "bad riser");
-    await drain({ nodes: ["two"], pool: "" }, "fan");
-    setFormat(FORMAT);
+  it("nodes that were drained one by one stay drained", async () => {
+    await drainWithoutScope(["one"], "bad riser");
+    await drainWithoutScope(["two"], "fan");
     await drain(POOL, "power cut");
     expect((await resume(POOL)).nodes).toMatchObject([KEPT, { drain: { reason: "fan" } }]);
   });
 
   it("a node that got its own reason during its pool's drain stays drained", async () => {
-    await drain(POOL, "power cut");
-    await drain(ONE, "bad riser");
+    await drainWithoutScope(["one", "two"], "power cut");
+    await drainWithoutScope(["one"], "bad riser");
     expect((await resume(POOL)).nodes?.[0]).toMatchObject(KEPT);
   });
-});
-
-it("a node's resume says that its pool is still drained", async () => {
-  await drain(POOL, "");
-  expect((await resume(ONE)).remarks).toEqual([expect.stringMatching(/^pool default is still drained/)]);
-  expect((await resume({ nodes: ["two"], pool: "" })).remarks).toEqual([]);
-});
-
-it.each([POOL, ONE])("a drain of %j without a reason outlasts a cloud's notice", async (target) => {
-  const notice = { requestId: "eviction", nodes: [nodeId("one")], by: "gpumesh", reason: "its reboot" };
-  await propose(store, { kind: "drainNodes", at: NOW, deadline: NOW + 30, ...notice });
-  await drain(target, "");
-  // Only the drains by gpumesh end with the notice.
-  expect(store.view().nodes.get(nodeId("one"))?.drain?.by).toBe("ann");
 });

@@ -1,8 +1,6 @@
 import { guessDrainedWithPool } from "../../../migration/drain-scope.ts";
-import { isFrozen } from "../../../migration/frozen.ts";
 import type { Drain, NodeRecord } from "../../../model/node/node.ts";
 import type { PoolPlan } from "../../../model/pool/pool-plan.ts";
-import type { StateView } from "../../../state/state-view.ts";
 
 /** The drains in a pool, by their origin. */
 export interface PoolDrain {
@@ -18,16 +16,10 @@ export interface PoolDrain {
 export type DrainedNode = NodeRecord & { readonly drain: Drain };
 
 /** @param nodes all nodes of the pool */
-export function findPoolDrain(
-  nodes: readonly NodeRecord[],
-  plan: PoolPlan | undefined,
-  mesh: StateView["mesh"],
-): PoolDrain {
+export function findPoolDrain(nodes: readonly NodeRecord[], plan: PoolPlan | undefined): PoolDrain {
   const members = nodes.filter(({ leaving, leftBehindAt }) => !leaving && leftBehindAt === null);
   const drained = members.flatMap((node) => (node.drain === null ? [] : { ...node, drain: node.drain }));
-  const guessed = new Set(
-    guessDrainedWithPool(members, plan, mesh !== null && isFrozen(mesh)).map(({ id }) => id),
-  );
+  const guessed = new Set(guessDrainedWithPool(members, plan).map(({ id }) => id));
   const { drainedAlone = [], drainedWithPool = [] } = Object.groupBy(drained, ({ id, drain }) =>
     drain.scope === "pool" || guessed.has(id) ? "drainedWithPool" : "drainedAlone",
   );

@@ -11,7 +11,6 @@ import { findPoolDrain } from "../nodes/pool-drain.ts";
 import { presentPlan } from "./plan-calls.ts";
 import { gpuIndexesOn } from "../../../state/nodes/held-gpus.ts";
 import { Visibility } from "../../../state/visibility.ts";
-import { isFrozen } from "../../../migration/frozen.ts";
 import { listPoolVariables } from "../../../scheduler/admission/references.ts";
 import { presentBusyGpus } from "./busy-gpus.ts";
 
@@ -55,8 +54,8 @@ export async function listPools(
           healthChecks: (settings?.healthChecks ?? []).map((check) => check.name),
           volumes: (settings?.volumes ?? []).map(({ path }) => path),
           variables: [...listPoolVariables(mesh, name)],
-          expandsSecrets: mesh !== null && !isFrozen(mesh),
-          drained: findPoolDrain(own, cloud.plans.get(name), mesh).isDrained,
+          expandsSecrets: true,
+          drained: findPoolDrain(own, cloud.plans.get(name)).isDrained,
           order: orderOf(mesh, name),
           ...(settings?.rules && {
             defaultsJson: JSON.stringify(settings.rules.defaults),

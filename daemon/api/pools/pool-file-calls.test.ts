@@ -1,7 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
-import type { State } from "../../../state/state.ts";
 import { caller, contextOf, NOW, propose, storeOfMesh } from "../api.fixture.ts";
 import { editPoolFile, getPoolFile, setPool } from "./pool-file-calls.ts";
 
@@ -70,19 +69,6 @@ it("minRunTime alone does not switch a pool to fair preemption", async () => {
   expect((await set("{minRunTime: 5m}")).warning).toContain("minRunTime has no effect");
   expect(await read()).toEqual({ preemption: "priority" });
 });
-
-it.each(["edit", "set"])(
-  "in a mesh of the last release, %s removes fair preemption as it did",
-  async (way) => {
-    const { store, edit, set, read } = await poolWith("{preemption: fair}");
-    const state = store.view() as State;
-    const { priorityPools: _, ...mesh } = state.mesh!;
-    state.setMesh({ ...mesh, format: 9 });
-    await (way === "edit" ? edit(["preemption=null"]) : set("{}"));
-    expect(await read()).toEqual({});
-    expect((await set("{minRunTime: 5m}")).warning).toContain("minRunTime has no effect");
-  },
-);
 
 it("one setting that does not fit the others keeps all of them out", async () => {
   const { edit, read } = await poolWith("{defaults: {time: 4h}}");

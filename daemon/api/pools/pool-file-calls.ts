@@ -33,7 +33,6 @@ import type { SettingChange } from "../../../model/text/setting-changes.ts";
 import { hasMeshRole, type Principal } from "../../../model/users/principal.ts";
 import { listPoolNames } from "../../../state/nodes/pool-names.ts";
 import type { StateView } from "../../../state/state-view.ts";
-import { isOfFrozenMesh } from "../../state-store/migrating-state.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import {
   checkName,
@@ -65,8 +64,7 @@ export async function editPoolFile(
   return replaceFile(context, request, user, (before) => {
     try {
       // A file without `order` or `preemption` keeps the pool's, so removing one means naming its default.
-      const isNamed = "preemption" in before && !isOfFrozenMesh(storeOf(context).view());
-      const preemption = isNamed && { preemption: "fair" };
+      const preemption = "preemption" in before && { preemption: "fair" };
       const order = "order" in before && { order: "need" };
       const settings = request.settings.map((pair) => pair.replace(/(?<=^defaults\.).*/s, toShortPath));
       return JSON.stringify({ ...order, ...preemption, ...mergeSettings(before, settings) });
@@ -101,12 +99,10 @@ async function replaceFile(
     if (view.answerTo(requestId)?.kind === "applied") return { faults: [] };
     const present = readSettings(view, pool);
     const before = toPoolFile(present);
-    // In the last release, a file without `preemption` means `priority`, and no command names that.
-    const isFrozen = isOfFrozenMesh(view);
-    const parsed = parsePoolFile(write(before), isFrozen ? "priority" : namePreemption(present));
+    const parsed = parsePoolFile(write(before), namePreemption(present));
     if (parsed.kind === "faults") return { faults: [...parsed.faults] };
     const { kind: _, warning: ofFile, preemption, ...others } = parsed;
-    const settings = { ...others, ...(!isFrozen && defined({ preemption })) };
+    const settings = { ...others, ...defined({ preemption }) };
     const faults = checkSettings(context, pool, settings, user);
     if (faults.length > 0) return { faults: [...faults] };
     const after = toPoolFile({

@@ -8,7 +8,6 @@ import { toBucket } from "../../../jobfile/volumes/volumes.ts";
 import { findPrincipal, type Credential, type Principal } from "../../../model/users/principal.ts";
 import { Admission } from "../../../scheduler/admission/admission.ts";
 import { PERSONAL_SECRETS_MAX } from "../../../state/apply/secret.ts";
-import type { State } from "../../../state/state.ts";
 import { makeMesh } from "../../mesh/tls/listener.fixture.ts";
 import { orderBucketTask } from "../../orders/bucket-order.ts";
 import { secretsOfJob } from "../../orders/open-secrets.ts";
@@ -278,12 +277,5 @@ describe("a personal secret", () => {
     const { name = "", sealed = "" } = store.view().mesh?.secrets?.at(-1) ?? {};
     expect(unseal(authorityKeyOf(store), { owner: KEPT_OWNER, name }, sealed)).toBe("ann's");
     expect(open(job)).toBe("ann's");
-  });
-
-  it("is refused until all nodes are upgraded", async () => {
-    const { mesh } = store.view();
-    assert(mesh);
-    (store.view() as State).setMesh({ ...mesh, format: 9 });
-    await expect(set(as("bob"), "bob's")).rejects.toThrow("gpumesh mesh upgrade");
   });
 });

@@ -1,5 +1,4 @@
 import { status } from "@grpc/grpc-js";
-import { isFrozen } from "../../../migration/frozen.ts";
 import type { SetSecret } from "../../../model/command.ts";
 import { findHolder, joinSecretName, splitSecretName } from "../../../model/secrets/personal.ts";
 import { SECRET_NAME_PATTERN } from "../../../model/secrets/secret.ts";
@@ -54,11 +53,6 @@ export async function setPersonalSecret(
     throw new CallError(
       status.PERMISSION_DENIED,
       `${by.name} calls as a service, or with a token that has a lower role than its user, and so has no personal secrets; log in as a user, or ask an operator to store secret ${request.name}`,
-    );
-  if (mesh !== null && isFrozen(mesh))
-    throw new CallError(
-      status.FAILED_PRECONDITION,
-      "personal secrets need the new gpumesh on all nodes; an operator can finish the upgrade: gpumesh mesh upgrade",
     );
   await commit(context, request, { name: joinSecretName(holder, request.name), by: by.name });
   return { personal: true };
