@@ -34,17 +34,8 @@ export function receiptsFolder(root: string, user: Principal): string | undefine
   return isConfined(user) ? join(root, nameFolder(user.workspace ?? "", user.name)) : undefined;
 }
 
-/** @param user empty for any user of the workspace, which is all that a leader of the last release asks */
-export async function hasReceipt(
-  root: string,
-  workspace: string,
-  user: string,
-  id: string,
-): Promise<boolean> {
-  const start = nameFolder(workspace, user);
-  return (await listNames(root)).some(
-    (name) => name.startsWith(start) && new Receipts(join(root, name)).has(id),
-  );
+export function hasReceipt(root: string, workspace: string, user: string, id: string): boolean {
+  return new Receipts(join(root, nameFolder(workspace, user))).has(id);
 }
 
 /** Deletes the receipts for bytes that the node no longer has. */
@@ -58,5 +49,5 @@ export async function collectReceipts(
 }
 
 function nameFolder(workspace: string, user: string): string {
-  return hash("sha256", workspace) + (user && hash("sha256", user));
+  return hash("sha256", workspace) + hash("sha256", user);
 }

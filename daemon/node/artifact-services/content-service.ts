@@ -122,7 +122,7 @@ export function contentPeerCalls(
       found:
         workspace === "" && user === ""
           ? (await blobStore.has(id)) || (await transfers.hasRoot(id))
-          : await hasReceipt(receiptsRoot, workspace, user, id),
+          : hasReceipt(receiptsRoot, workspace, user, id),
     })),
     AppendLogs: unary(async ({ request }) => ({
       sizes: await logCopies.append(request.origin, request.ranges),

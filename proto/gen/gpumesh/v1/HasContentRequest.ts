@@ -7,11 +7,11 @@
 export interface HasContentRequest {
   'id'?: (string);
   /**
-   * If set, it counts only if a user of this workspace has uploaded it to the node.
+   * The workspace of `user`; empty for a user of the whole mesh.
    */
   'workspace'?: (string);
   /**
-   * If set, it counts only if this user has.
+   * If set, it counts only if this user has uploaded it to the node.
    */
   'user'?: (string);
 }
@@ -22,11 +22,11 @@ export interface HasContentRequest {
 export interface HasContentRequest__Output {
   'id': (string);
   /**
-   * If set, it counts only if a user of this workspace has uploaded it to the node.
+   * The workspace of `user`; empty for a user of the whole mesh.
    */
   'workspace': (string);
   /**
-   * If set, it counts only if this user has.
+   * If set, it counts only if this user has uploaded it to the node.
    */
   'user': (string);
 }
