@@ -37,8 +37,7 @@ export function nodeDrainButtons({ name, drain }: Node, changed: () => void): Co
 }
 
 export function poolDrainButtons(pool: Pool, nodes: readonly Node[], changed: () => void): ComponentChild {
-  // A leader of 0.8.0 does not say it.
-  const isDrained = pool.drained ?? (nodes.length > 0 && nodes.every(({ drain }) => drain !== null));
+  const isDrained = pool.drained === true;
   const machines = pool.plan ? " Its idle machines are deleted, and it gets no new ones." : "";
   const effect = `The pool takes no new jobs until you resume it.${machines}`;
   // Nodes with a drain of their own may have another deadline, which must not become the pool's.

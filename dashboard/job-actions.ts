@@ -3,7 +3,7 @@ import type { CancelPlan__Output as CancelPlan } from "../proto/gen/gpumesh/v1/C
 import type { Job__Output as Job } from "../proto/gen/gpumesh/v1/Job.ts";
 import type { SubmitJobReply__Output as Submitted } from "../proto/gen/gpumesh/v1/SubmitJobReply.ts";
 import type { Action } from "./actions.ts";
-import { call, Refusal } from "./calls.ts";
+import { call } from "./calls.ts";
 import { hasEnded, jobNumber } from "./words.ts";
 
 /** The actions that the job's state allows. */
@@ -84,15 +84,8 @@ export async function confirmCancel(question: string, ids: readonly number[]): P
 }
 
 async function warnOfDependents(jobId: number): Promise<readonly string[]> {
-  try {
-    const { remark } = await call<CancelPlan>("PlanCancel", { jobId });
-    return remark ? [`If ${jobId} is cancelled, ${remark}`] : [];
-  } catch (error) {
-    // A leader of 0.8.0 lacks the call.
-    if (error instanceof Refusal && error.code === "unimplemented")
-      return ["Jobs that wait for the success of a cancelled job are cancelled too."];
-    throw error;
-  }
+  const { remark } = await call<CancelPlan>("PlanCancel", { jobId });
+  return remark ? [`If ${jobId} is cancelled, ${remark}`] : [];
 }
 
 function describe(job: Job): string {

@@ -58,7 +58,7 @@ export class StoragePage {
           ". ",
           h("a", { href: withParams({ node: "" }) }, "All nodes"),
         ),
-      diskUse ? diskTables(diskUse) : quiet("To see what fills the disks, upgrade the mesh."),
+      diskUse && diskTables(diskUse),
     ];
   }
 }

@@ -52,7 +52,7 @@ function change(
   const cleared = withoutOldImage(withoutRivals(resize(base.job, asked), asked), asked);
   const job = changes.reduce((changed, patch) => merge(changed, patch.job), cleared);
   const added = changes.flatMap(({ long }) => long).filter((name) => !(name in base.job));
-  // The last release's leader knows a priority's name only as schedulingPriority.
+  // `sweep create` knows a stored sweep again by the text of its file, where a named priority has its long name.
   const long: ShortName[] = [...base.long, ...added, "priority"];
   return withLongNames(withVariableList(job), long);
 }

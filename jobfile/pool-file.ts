@@ -270,7 +270,7 @@ function toRules({ defaults, limits, preemption, minRunTime }: z.infer<typeof po
   };
 }
 
-/** Daemons of the last release read these three only by their long names. The schema gives the order in which they apply. */
+/** Pools store these three by their long names, which `defaultsJson` shows. The schema gives the order in which they apply. */
 function toKeptNames(defaults: z.infer<typeof jobDefaults> = {}): PoolRules["defaults"] {
   return jobDefaults.parse(withLongNames(defaults, ["slots", "memory", "retries"]));
 }

@@ -342,7 +342,7 @@ export async function connectMesh(options: ConnectOptions = {}): Promise<Mesh> {
     ...poolCalls(connection),
     ...removalCalls(connection, () => holderOf(found.certificate)),
     ...secretCalls(connection),
-    ...selectionCalls(connection, () => holderOf(found.certificate)),
+    ...selectionCalls(connection),
     ...submitCalls(connection),
     ...subscriptionCalls(connection),
     ...sweepCalls(connection),

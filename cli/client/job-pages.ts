@@ -1,4 +1,3 @@
-import { matchNames } from "../../model/job/selection/job-word.ts";
 import type { ListJobsReply__Output } from "../../proto/gen/gpumesh/v1/ListJobsReply.ts";
 import type { Connection } from "./connection.ts";
 
@@ -36,7 +35,6 @@ export async function* jobPages(
   { states = [], limit = Infinity, array = 0, sweep = 0, upTo, filter, fold, withoutSpec }: JobsOptions = {},
 ): AsyncGenerator<JobList, void> {
   let [left, cursor, more] = [limit, upTo === undefined ? 0 : upTo + 1, 0];
-  const matches = matchNames(filter?.namePatterns);
   do {
     const request = {
       states: [...states],
@@ -51,10 +49,8 @@ export async function* jobPages(
     const page = await connection.unary("listJobs", request);
     // Only the first and the last page count the jobs that follow.
     more = cursor === 0 || page.cursor === 0 ? page.more : Math.max(1, more - page.jobs.length);
-    // A leader of the last release ignores patterns.
-    const jobs = page.jobs.filter(({ name }) => matches(name));
-    yield { jobs, more };
-    left -= jobs.length;
+    yield { jobs: page.jobs, more };
+    left -= page.jobs.length;
     ({ cursor } = page);
   } while (cursor !== 0 && left > 0);
 }

@@ -20,8 +20,7 @@ export function addStorageCommand(group: Command, bind: Bind): void {
       await present(cli, options, storage, (width) =>
         [...(diskUse ? describeDisks(diskUse, width) : []), describeRisks(storage, width)].join("\n"),
       );
-      if (!diskUse) note(cli, "to see what fills the disks, upgrade the mesh");
-      else if (diskUse.nodesLeftOut > 0)
+      if (diskUse && diskUse.nodesLeftOut > 0)
         note(cli, `${diskUse.nodesLeftOut} more nodes were not asked; for one of them, add --node NAME`);
       if (atRiskCount > atRisk.length) note(cli, `${atRiskCount - atRisk.length} more lack a copy`);
       return EXIT.ok;

@@ -500,7 +500,7 @@ class Mesh:
             with part.open("w+b") as file:
                 read = dict(found, version="")
                 file.writelines(self._read_file(job, read))
-                # A node of release 0.8.0 proves no version. A log that has only grown still begins with the same bytes.
+                # A node proves no version of a log. One that has only grown still begins with the same bytes.
                 is_same = read["version"] or "version" in found or (
                     file.tell() == found["size"] and found in self._list_files(job, found["attempt"])[0]
                 )
@@ -580,13 +580,7 @@ class Mesh:
 
     def _list_files(self, job, attempt, await_save=False):
         """The files, and a text on the nodes that could not list theirs."""
-        try:
-            messages = list(self._stream("ListJobFiles", jobId=job, attempt=attempt, withInPlace=True, awaitSave=await_save))
-        except GpumeshError as error:
-            # A daemon of release 0.8.0 refuses those fields.
-            if error.code != "invalid_argument":
-                raise
-            messages = list(self._stream("ListJobFiles", jobId=job, attempt=attempt))
+        messages = list(self._stream("ListJobFiles", jobId=job, attempt=attempt, withInPlace=True, awaitSave=await_save))
         for node in (message["node"] for message in messages if message.get("mayBeTruncated")):
             warnings.warn(f"{node} rebooted during job {job}, so its newest files may be truncated", stacklevel=3)
         faults = "; ".join("{node}: {fault}".format(**message) for message in messages if message["fault"])
@@ -627,7 +621,7 @@ class Mesh:
                 fetched = [one.result() for one in as_completed([pool.submit(fetch, name) for name in by_name])]
             finally:
                 has_ended.set()  # After an error or Ctrl-C, the pool must not wait for large files.
-            # A node of release 0.8.0 lists no versions, and so proves none.
+            # A node lists no version of a log, and so proves none.
             if not all("version" in found for _, found in listed):
                 now = _list_folder(_filter_node(self._list_files(job, files[0]["attempt"])[0], node), folder)
                 if not all(fetched) or sorted(map(repr, now)) != sorted(map(repr, listed)):
@@ -708,12 +702,7 @@ class Mesh:
     def _parse(self, text):
         """The reply of ParseFile. A file that needs nothing from this machine needs no such call."""
         if re.search(r"\b(?:workdir\b|upload\b|hf://)", text):
-            try:
-                return self.call("ParseFile", file=text)
-            except GpumeshError as error:
-                # A leader of release 0.8.0 takes a file without local folders, and refuses any other.
-                if error.code != "unimplemented":
-                    raise
+            return self.call("ParseFile", file=text)
         return {"file": text, "jobJson": "{}"}
 
     def _submit(self, method, text, job, workdir, **request):

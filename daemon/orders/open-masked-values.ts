@@ -6,7 +6,7 @@ import type { StateView } from "../../state/state-view.ts";
 import { Mask } from "../../runtime/mask.ts";
 import { KEPT_OWNER, ownerOfJob, unsealInMesh } from "../security/sealing.ts";
 
-/** For the texts that the job's nodes report. A node may lack a value: after its restart, or before its upgrade. */
+/** For the texts that the job's nodes report. A node may lack a value after its restart. */
 export function maskOfJob(view: StateView, job: JobRecord | undefined): Mask {
   const { credentials = [], others = [] } = job
     ? openMaskedValues(view, view.liveJob(mainId(job)) ?? job)

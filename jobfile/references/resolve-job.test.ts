@@ -110,11 +110,6 @@ it.each([
   expect(secrets).toEqual(Object.keys(values).map((name) => ({ name })));
 });
 
-it("the shell resolves all of a secret for nodes that expand none", () => {
-  const resolved = resolve('secrets: {A: "${HOME}/a"}', { ...CLI, expandsSecrets: () => false });
-  expect(resolved).toMatchObject({ secrets: [{ name: "A" }], values: { A: "/ada/a" } });
-});
-
 it("a value of the shell arrives exactly, and stands nowhere in the job", async () => {
   const text = fc
     .array(fc.constantFrom("$", "{", "}", "HOME", "$HOME", "\\", "DOLLAR", ":-"))

@@ -18,8 +18,6 @@ export interface Surroundings {
   readonly given?: ReadonlyMap<string, Source>;
   /** The names of the variables of these pools. Called only if the job has references. */
   readonly listPoolVariables: (pools: readonly string[]) => readonly string[];
-  /** False if the nodes take each secret as it is. Called only if that matters. */
-  readonly expandsSecrets?: () => boolean;
   /** The names of a sweep's parameters. */
   readonly parameters?: readonly string[];
 }
@@ -93,7 +91,7 @@ function rewrite(written: Entries, surroundings: Surroundings): ResolvedJob {
   const { env, secrets } = lists;
   if (writer.needsDollar && !variables.some(({ name }) => name === DOLLAR.name)) env.push(DOLLAR);
   const changed = { ...properties, env, ...(secrets.length > 0 && { secrets }) };
-  // Batch AI's form has only the long name for variables, and the last release only that for a named priority.
+  // Batch AI's form has only the long name for variables. A named priority stays as `overlay` writes it.
   return { ...result, job: withLongNames(changed, [...long, "env", "priority"]) };
 }
 
@@ -151,7 +149,7 @@ function findSource({ list, name, entry }: Entry, { given }: Surroundings): Sour
 function createResolver(
   job: Entries,
   variables: readonly { readonly name: string; readonly source: Source }[],
-  { shell, listPoolVariables, expandsSecrets, parameters = [] }: Surroundings,
+  { shell, listPoolVariables, parameters = [] }: Surroundings,
 ): Resolver {
   const alternatives = listObjects(job["alternatives"]);
   const ways = [job, ...alternatives];
@@ -169,11 +167,10 @@ function createResolver(
   const starts = parameters.map((name) => `PARAM_${name.toUpperCase()}__`);
   return new Resolver({
     own: (name) => own.get(name),
-    onNode: (name, { kind }) => {
+    onNode: (name) => {
       const isSet = starts.some((start) => `${name}__`.startsWith(start));
       const ofMesh = isSet ? "always" : (findServerVariable(name, job) ?? findNodeVariable(name, folders));
-      const found = ofMesh !== "always" && listPoolVariables(pools).includes(name) ? "always" : ofMesh;
-      return kind === "secret" && expandsSecrets?.() === false ? "unseen" : found;
+      return ofMesh !== "always" && listPoolVariables(pools).includes(name) ? "always" : ofMesh;
     },
     ...(shell && { shell }),
     hasImage: ways.some((way) => (way["image"] ?? way["containerSettings"]) !== undefined),

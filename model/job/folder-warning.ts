@@ -1,4 +1,4 @@
-/** `replaced` comes only from nodes of the last release. */
+/** No node reports `replaced` any more, but stored jobs have it. */
 export const FOLDER_WARNING_KINDS = ["unreadable", "diskFull", "replaced", "locked", "slowReads"] as const;
 
 export type FolderWarningKind = (typeof FOLDER_WARNING_KINDS)[number];

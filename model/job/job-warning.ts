@@ -1,4 +1,4 @@
-/** `partialMetric` comes only from nodes of the last release. */
+/** No node reports `partialMetric` any more, but stored jobs have it. */
 export const JOB_WARNING_KINDS = [
   "emptyVolume",
   "limitReached",

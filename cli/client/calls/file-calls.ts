@@ -85,7 +85,7 @@ export interface FileCalls {
       readonly version?: string;
       /** Read a changing file as far as it is. */
       readonly tail?: boolean;
-      /** Gets the version that is read, before its first bytes. A node of release 0.8.0 names none. */
+      /** Gets the version that is read, before its first bytes. */
       readonly onVersion?: (version: string) => void;
     },
   ): AsyncIterable<Uint8Array>;

@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { selectAmong } from "../../client/selection.fixture.ts";
 import { TestBench, type Ran } from "../../cli.fixture.ts";
 import { attempt, job } from "../../client/test-mesh.fixture.ts";
 
@@ -13,23 +14,21 @@ describe("gpumesh job show, why and plan", () => {
   it("list the failed tasks of an array, and accept a task by its index", async () => {
     const array = { indexes: "0-9", members: 10, atOnce: 3, membersByState: { succeeded: 9, failed: 1 } };
     const member = { id: 20, state: "failed", exitCode: 3, reason: "task-0 exited with 3" };
-    const asked: number[] = [];
+    const task = job({ ...member, member: { arrayId: 12, index: 7 } });
+    const whole = job({ id: 12, array, state: "failed", reason: "9 succeeded, 1 failed" });
     await bench.serve({
-      GetJob: ({ request: { jobId } }, reply) => {
-        asked.push(jobId);
-        reply(null, job({ id: 12, array, state: "failed", reason: "9 succeeded, 1 failed" }));
-      },
+      SelectJobs: selectAmong([task, whole]),
+      GetJob: ({ request: { jobId } }, reply) => reply(null, jobId === task.id ? task : whole),
       ListJobs: ({ request }, reply) => {
         expect(request).toEqual({ states: ["failed"], limit: 10, arrayId: 12, sweepId: 0, cursor: 0 });
-        reply(null, { jobs: [job({ ...member, member: { arrayId: 12, index: 7 } })] });
+        reply(null, { jobs: [task] });
       },
     });
     const { stdout } = await gpumesh("job", "show", "12");
     expect(stdout).toMatch(/^array 12 \(train\) has failed: 9 succeeded, 1 failed\n/);
     expect(stdout).toMatch(/tasks +10 \(0-9\), at most 3 at one time\n/);
     expect(stdout).toMatch(/\n12_7 +3 +task-0 exited with 3\n/);
-    await gpumesh("job", "show", "12_7");
-    expect(asked.at(-1)).toBe(20);
+    expect((await gpumesh("job", "show", "12_7")).stdout).toMatch(/^job 12_7 /);
   });
 
   it("show the last output of the rank that made the job fail", async () => {

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, it } from "vitest";
+import { matchNames } from "../../../model/job/selection/job-word.ts";
 import { TestBench } from "../../cli.fixture.ts";
 import type { Cli } from "../../cli.ts";
 import type { Mesh } from "../../client/client.ts";
@@ -17,7 +18,12 @@ beforeEach(async () => {
   await bench.serve({
     ListJobs: ({ request: { filter } }, reply) =>
       reply(null, {
-        jobs: jobs.filter((one) => allows(filter?.names, one.name) && allows(filter?.users, one.submittedBy)),
+        jobs: jobs.filter(
+          (one) =>
+            allows(filter?.names, one.name) &&
+            matchNames(filter?.namePatterns)(one.name) &&
+            allows(filter?.users, one.submittedBy),
+        ),
       }),
   });
 });

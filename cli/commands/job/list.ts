@@ -1,7 +1,7 @@
 import { Option, type Command } from "commander";
 import { collect } from "../../../runtime/repeated-options.ts";
 import { defined, given } from "../../../model/defined.ts";
-import { isNamePattern, matchNames } from "../../../model/job/selection/job-word.ts";
+import { isNamePattern } from "../../../model/job/selection/job-word.ts";
 import { STATES, UNENDED } from "../../../model/job/selection/selection.ts";
 import { jobNumber, print, terminalWidth, withMesh, type Bind, type Cli } from "../../cli.ts";
 import type { Job, JobsOptions, Mesh } from "../../client/client.ts";
@@ -133,7 +133,5 @@ async function summarizeJobs(
     withFailedTasks: true,
     filter,
   });
-  // A leader of the last release ignores patterns.
-  const isFiltered = jobs.map(({ name }) => name).every(matchNames(filter.namePatterns));
-  return isFiltered && jobs.length === Math.min(limit, total) ? { jobs, more: total - jobs.length } : null;
+  return jobs.length === Math.min(limit, total) ? { jobs, more: total - jobs.length } : null;
 }

@@ -25,18 +25,6 @@ it("sends its changes, and names a fault by its option", async () => {
   });
 });
 
-it("sends a priority by a name that the last release's leader knows", async () => {
-  const sent: string[] = [];
-  await bench.serve({
-    RerunJob: ({ request }, reply) => {
-      sent.push(...request.set);
-      reply(null, { faults: [{ path: "time", found: "x", allowed: "a duration" }] });
-    },
-  });
-  for (const priority of ["low", "7"]) await rerun(`--priority ${priority}`);
-  expect(sent).toEqual(['schedulingPriority="low"', "priority=7"]);
-});
-
 it("takes no second job for a command", async () => {
   for (const words of ["8", "8 -- train"])
     expect(await rerun(words)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("after --") });

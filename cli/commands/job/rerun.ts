@@ -1,6 +1,5 @@
 import { spawnSync } from "node:child_process";
 import { Option, type Command } from "commander";
-import { withLongNames } from "../../../jobfile/canonical.ts";
 import { defined } from "../../../model/defined.ts";
 import { NEW_JOB, RESUME_FLAG } from "../../../model/job/rerun-line.ts";
 import { note, withMesh, type Bind, type Cli } from "../../cli.ts";
@@ -95,12 +94,7 @@ async function findHubLogin(cli: Cli, mesh: Mesh, id: number, set: readonly stri
 /** The leader lays these over the job. `--resume-args` has a field of its own, because it also resumes. */
 async function listSettings(cli: Cli, mesh: Mesh, typed: RerunFlags): Promise<readonly string[]> {
   const { set = [], resumeArgs: _, ...flags } = typed;
-  // The last release's leader knows a priority's name only as schedulingPriority.
-  const properties = await withJobNumbersInSweep(
-    cli,
-    mesh,
-    withLongNames(jobProperties(flags), ["priority"]),
-  );
+  const properties = await withJobNumbersInSweep(cli, mesh, jobProperties(flags));
   return [...Object.entries(properties).map(([name, value]) => `${name}=${JSON.stringify(value)}`), ...set];
 }
 

@@ -300,7 +300,7 @@ async function fetchRelayed(fetching: Fetching, one: Draft): Promise<string | nu
   const offset = earlier?.size ?? 0;
   const begun = file.version === "" ? formatVersion(file) : file.version;
   const version = (offset > 0 ? begun : isSingle ? "" : file.version) ?? "";
-  // Nodes prove a version of each file that may change, except of the job's logs, and except in release 0.8.0.
+  // Nodes prove a version of each file that may change, except of the job's logs.
   const isProven = file.version !== undefined;
   let [bytes, arrived] = [offset, file];
   let refusal: ApiError | undefined;

@@ -44,15 +44,7 @@ export async function followMap(
   );
   const exported = await awaitExport(cli, job, () => mesh.job(id));
   await present(cli, options, exported, () => "");
-  return exitCodeOfMap(job, options.maxFailures !== undefined) || exitCodeOfExport(exported);
-}
-
-/** The map's state decides, except during an upgrade: the mesh then lets a map with failed items succeed. */
-export function exitCodeOfMap(map: Job, allowsFailures: boolean): number {
-  const isCounted = "countsFailedItems" in JSON.parse(map.specJson);
-  return (
-    exitCodeOfJob(map) || (map.array?.items?.failed && !isCounted && !allowsFailures ? EXIT.failed : EXIT.ok)
-  );
+  return exitCodeOfJob(job) || exitCodeOfExport(exported);
 }
 
 /** Returns the ended map, or null after Ctrl-C. */

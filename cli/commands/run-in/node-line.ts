@@ -11,12 +11,6 @@ import { splitCommands } from "../submit/shell-commands.ts";
 /** These start their ranks on the other nodes themselves. */
 const STARTS_RANKS = /(?:^|\/)(?:mpirun|mpiexec|horovodrun)$/;
 
-/** Only an upgraded node gives a launcher its variables, and only upgraded daemons pass the request on. */
-const REQUIRE_UPGRADE = `[ -n "\${PET_NODE_RANK-}" ] || {
-  echo "gpumesh: run --in works only once all nodes are upgraded: finish the upgrade with gpumesh mesh upgrade" >&2
-  exit 1
-}`;
-
 /** The `launch` of a job file, as far as `launchOf` makes one. */
 interface Launch {
   readonly everyNode?: { readonly commandLine: string; readonly processesPerNode?: number };
@@ -59,7 +53,7 @@ export function planLine(typed: string, variables: readonly NamedValue[]): NodeL
 /** The line waits for a first line of input, so its start on the node overlaps with the update of the files. */
 export function gateLine(commandLine: string, subfolder: string): string {
   const enter = subfolder === "" ? "" : `cd ${quoteWord(`./${subfolder}`)} || exit\n`;
-  return `${REQUIRE_UPGRADE}\nread -r _ || exit\n${enter}${commandLine}`;
+  return `read -r _ || exit\n${enter}${commandLine}`;
 }
 
 /** As in a job, only `$NAME` and `${NAME}` are expanded. */

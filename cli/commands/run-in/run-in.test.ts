@@ -61,9 +61,5 @@ function runGated(env: NodeJS.ProcessEnv, input: string): string {
 }
 
 it("expands only variables in --env, and passes on the input behind the gate", () => {
-  expect(runGated({ PET_NODE_RANK: "0", OWN: "own" }, "\ninput")).toBe("$(date) 'a' own\ninput");
-});
-
-it("runs nothing on a node of the last release, which gives a launcher no variables", () => {
-  expect(() => runGated({}, "")).toThrow("works only once all nodes are upgraded");
+  expect(runGated({ OWN: "own" }, "\ninput")).toBe("$(date) 'a' own\ninput");
 });

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { parseJobFile } from "../../../jobfile/parse-job-file.ts";
 import { TestBench } from "../../cli.fixture.ts";
+import { selectAmong } from "../../client/selection.fixture.ts";
 import { job } from "../../client/test-mesh.fixture.ts";
 
 const bench = new TestBench();
@@ -11,23 +12,18 @@ beforeEach(async () => {
   await bench.begin();
   sent.length = 0;
   await bench.serve({
-    ListJobs: (_, reply) =>
-      reply(null, {
-        jobs: [
-          job({ id: 9, name: "prepare", submittedBy: "bob" }),
-          job({ id: 8, name: "prepare" }),
-          job({ id: 5, name: "search" }),
-        ],
-      }),
-    ListSweeps: (_, reply) => {
-      const { submittedBy } = job({});
-      reply(null, {
-        sweeps: [
-          { id: 7, name: "prepare", submittedBy },
-          { id: 6, name: "search", submittedBy },
-        ],
-      });
-    },
+    SelectJobs: selectAmong(
+      [
+        job({ id: 9, name: "prepare", submittedBy: "bob" }),
+        job({ id: 8, name: "prepare" }),
+        job({ id: 5, name: "search" }),
+      ],
+      [
+        { id: 7, name: "prepare", user: "ada", hasEnded: false },
+        { id: 6, name: "search", user: "ada", hasEnded: false },
+      ],
+    ),
+    ListJobs: (_, reply) => reply(null, { jobs: [] }),
     SubmitJob: ({ request }, reply) => {
       sent.push(afterOf(request));
       reply(null, { jobId: 12, faults: [] });

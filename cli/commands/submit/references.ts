@@ -80,10 +80,6 @@ async function resolveInMesh(
         asked.pools = true;
         return pools.flatMap(({ name, variables }) => (names.includes(name) ? variables : []));
       },
-      expandsSecrets: () => {
-        asked.pools = true;
-        return pools.every(({ expandsSecrets }) => expandsSecrets);
-      },
     });
   const alone = resolve([]);
   return asked.pools ? resolve(await mesh.pools()) : alone;

@@ -171,7 +171,7 @@ function noteIdleNodes(cli: Cli, job: Entries): void {
 
 /** The native job file for a command line. Throws a usage error for options that cannot be written there. */
 export function jobDocument(typed: RunFlags, words: readonly string[]): Entries {
-  // The block says how the command starts, in a way that the last release's leader knows too.
+  // The block says how the command starts.
   const { launcher: _, mpi: __, everyNode: ___, processes: ____, maxFailures, ...flags } = typed;
   const { block, nodes, gpus = 0 } = blockOf(typed, commandLineOf(words));
   // With `--gpus 0` the launcher still starts as many processes.

@@ -5,8 +5,8 @@ import { overlay } from "../../../jobfile/overlay.ts";
 import { parseSetting, SettingError } from "../../../jobfile/settings.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 
-/** A leader of the last release knows these only by their long names. */
-const NEW_NAMES: readonly ShortName[] = [
+/** `sweep create` knows a stored sweep again by the text of its file, so these keep the long names that such files have. */
+const SENT_LONG: readonly ShortName[] = [
   "env",
   "workdir",
   "retries",
@@ -16,9 +16,9 @@ const NEW_NAMES: readonly ShortName[] = [
   "excludeNodes",
 ];
 
-/** `overlay` for a job that goes to any leader. Read the result through `canonical`. Throws a usage error. */
+/** `overlay` for a job that goes to the leader. Read the result through `canonical`. Throws a usage error. */
 export function changeJob(job: Entries, ...patches: readonly Entries[]): Entries {
-  const added = NEW_NAMES.filter((name) => !(name in job));
+  const added = SENT_LONG.filter((name) => !(name in job));
   return asUsage(() => withLongNames(overlay(job, ...patches), added));
 }
 

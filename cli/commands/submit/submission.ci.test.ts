@@ -6,6 +6,7 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 
 import type { Pool } from "../../../proto/gen/gpumesh/v1/Pool.ts";
 import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
 import { TestBench } from "../../cli.fixture.ts";
+import { selectAmong } from "../../client/selection.fixture.ts";
 import { job } from "../../client/test-mesh.fixture.ts";
 
 const ON_COPY = { workingDirectory: null, toolkit: { kind: "customToolkit", commandLine: "ls" } };
@@ -40,8 +41,8 @@ beforeEach(async () => {
       request.jobId === SWEEP
         ? reply({ code: status.NOT_FOUND })
         : reply(null, { ...job({ specJson: JSON.stringify(mesh.spec) }), checkpoint: { directory: "out" } }),
+    SelectJobs: selectAmong([job({ id: 7, name: "prepare" })]),
     ListJobs: (_, reply) => reply(null, { jobs: [job({ id: 7, name: "prepare" })] }),
-    ListSweeps: (_, reply) => reply(null, { sweeps: [] }),
     SubmitJob: ({ request }, reply) => {
       sent = request;
       reply(null, { jobId: 12, faults: [] });

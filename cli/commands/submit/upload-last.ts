@@ -1,7 +1,6 @@
 /* An upload may take hours. So each submit asks the mesh first, then lists all folders, and only then sends them. */
 import { randomUUID } from "node:crypto";
 import type { Mesh, StoredContent, SubmitOptions, SweepOptions } from "../../client/client.ts";
-import { withInputFault } from "./input-fault.ts";
 import { PendingUpload, PLACEHOLDER } from "./pending-upload.ts";
 
 type Uploads = Pick<SubmitOptions, "code" | "uploadedData" | "uploadedEnvironment" | "items">;
@@ -13,19 +12,16 @@ export async function uploadAndSubmit(
   options: SubmitOptions,
 ): ReturnType<Mesh["submit"]> {
   const [faults = []] = await checkJobs(mesh, [{ ...options, jobFile }]);
-  if (faults.length > 0) return withInputFault({ kind: "faults", faults } as const, jobFile);
+  if (faults.length > 0) return { kind: "faults", faults };
   const withStored = await sendPending([options]);
-  return withInputFault(await mesh.submit(jobFile, withStored(options)), jobFile);
+  return mesh.submit(jobFile, withStored(options));
 }
 
 export async function uploadAndSubmitAll(mesh: Mesh, jobs: readonly Job[]): ReturnType<Mesh["submitAll"]> {
   const checked = await checkJobs(mesh, jobs);
-  const answers = checked.some((faults) => faults.length > 0)
-    ? checked.map((faults) =>
-        faults.length > 0 ? ({ kind: "faults", faults } as const) : ({ kind: "heldBack" } as const),
-      )
-    : await mesh.submitAll(jobs.map(await sendPending(jobs)));
-  return Promise.all(answers.map((answer, nth) => withInputFault(answer, jobs[nth]?.jobFile ?? "")));
+  if (checked.every((faults) => faults.length === 0))
+    return mesh.submitAll(jobs.map(await sendPending(jobs)));
+  return checked.map((faults) => (faults.length > 0 ? { kind: "faults", faults } : { kind: "heldBack" }));
 }
 
 /** @param makeRequestId gets the stored uploads */
@@ -38,12 +34,12 @@ export async function uploadAndCreateSweep(
   if (findPending([options]).length > 0) {
     const createSweep = forDryRun({ ...options, sweepFile });
     const [faults = []] = await mesh.dryRun({ createSweep, mayBeRepeat: makeRequestId !== undefined });
-    if (faults.length > 0) return withInputFault({ kind: "faults", faults } as const, sweepFile);
+    if (faults.length > 0) return { kind: "faults", faults };
   }
   const withStored = await sendPending([options]);
   const stored = withStored(options);
   const requestId = makeRequestId?.(stored) ?? randomUUID();
-  return withInputFault(await mesh.createSweep(sweepFile, { ...stored, requestId }), sweepFile);
+  return mesh.createSweep(sweepFile, { ...stored, requestId });
 }
 
 async function checkJobs(mesh: Mesh, jobs: readonly Job[]): ReturnType<Mesh["dryRun"]> {

@@ -75,7 +75,7 @@ function readJobs(view: StateView, caller: Principal, call?: Cancellable): JobSo
   };
   return {
     caller: caller.name,
-    jobs: ({ upTo = Infinity }) =>
+    jobs: (upTo = Infinity) =>
       inTurns(view.jobNumbers(upTo + 1), (id) => {
         const one = view.jobs.get(id) ?? view.array(id);
         return one !== undefined && isListedAlone(one) ? listJob(one) : undefined;

@@ -32,19 +32,11 @@ export interface ListedSweep extends Named {
   readonly hasEnded: boolean;
 }
 
-/** A source may leave out the jobs that these would not take, but need not. */
-export interface Narrowing {
-  readonly user?: string | undefined;
-  readonly name?: string;
-  readonly states?: readonly string[];
-  readonly upTo?: number;
-}
-
 /** All that the caller may see, the newest first. */
 export interface JobSource {
   readonly caller: string;
-  /** Jobs and arrays, without the tasks of arrays and without sidecars. */
-  jobs(narrowing: Narrowing): AsyncIterable<ListedJob>;
+  /** Jobs and arrays, without the tasks of arrays and without sidecars. With `upTo`, none has a higher number. */
+  jobs(upTo?: number): AsyncIterable<ListedJob>;
   tasks(array: number): AsyncIterable<ListedJob>;
   sweeps(): AsyncIterable<ListedSweep>;
   /** The job of this number, if there is one. */
@@ -191,15 +183,17 @@ function* selectSeveral(source: JobSource, filter: Filter, word: Several, text: 
 /** The sweeps with a trial whose number is higher than this. */
 function* findSweepsBeyond(source: JobSource, last: number): Scans<ReadonlySet<number>> {
   const sweeps = new Set<number>();
-  yield* scan(source.jobs({}), ({ id, sweep }) => {
+  yield* scan(source.jobs(), ({ id, sweep }) => {
     if (id > last && sweep !== undefined) sweeps.add(sweep);
     return id <= last;
   });
   return sweeps;
 }
 
-interface Scope extends Pick<Narrowing, "user" | "upTo"> {
+interface Scope {
+  readonly user?: string | undefined;
   readonly from?: number;
+  readonly upTo?: number;
   readonly takesJob?: (job: Named) => boolean;
   readonly takesSweep?: (sweep: Named) => boolean;
 }
@@ -208,9 +202,9 @@ interface Scope extends Pick<Narrowing, "user" | "upTo"> {
 function* selectByFilter(
   source: JobSource,
   { purpose, states, user }: Filter,
-  { from = 0, takesJob = () => true, takesSweep = () => true, ...narrowing }: Scope,
+  { user: owner, from = 0, upTo, takesJob = () => true, takesSweep = () => true }: Scope,
 ): Scans<SelectedJobs> {
-  const isOfUser = (one: Named): boolean => one.user === (narrowing.user ?? one.user);
+  const isOfUser = (one: Named): boolean => one.user === (owner ?? one.user);
   const [sweeps, partial] = [new Map<number, ListedSweep>(), new Set<number>()];
   if (purpose.takesSweeps)
     yield* scan(source.sweeps(), (sweep) => {
@@ -219,7 +213,7 @@ function* selectByFilter(
       else if (!sweep.hasEnded) partial.add(sweep.id);
     });
   const jobs: ListedJob[] = [];
-  yield* scan(source.jobs({ ...narrowing, states }), (job) => {
+  yield* scan(source.jobs(upTo), (job) => {
     if (isOfUser(job) && states.includes(job.state) && !sweeps.has(job.sweep ?? 0) && takesJob(job))
       jobs.push(job);
     return job.id < from;
@@ -257,7 +251,7 @@ function* findUnended(source: JobSource, purpose: Purpose, name: string): Scans<
     ? yield* filterAll(source.sweeps(), (one) => isMeant(one) && !one.hasEnded)
     : [];
   const isUnended = (job: ListedJob) => isMeant(job) && UNENDED.some((state) => state === job.state);
-  const jobs = yield* filterAll(source.jobs({ name, user: source.caller, states: UNENDED }), isUnended);
+  const jobs = yield* filterAll(source.jobs(), isUnended);
   return [...sweeps, ...jobs];
 }
 
@@ -266,7 +260,7 @@ function* findNewest(source: JobSource, purpose: Purpose, name: string): Scans<L
   const prefersJob = purpose.name === "newest job" || !purpose.takesSweeps;
   const sweeps = prefersJob ? [] : yield* filterAll(source.sweeps(), isMeant);
   const namesakes: ListedJob[] = [];
-  yield* scan(source.jobs({ name }), (job) => {
+  yield* scan(source.jobs(), (job) => {
     if (job.id < (sweeps[0]?.id ?? 0)) return true;
     if (job.name === name) namesakes.push(job);
     return isMeant(job);
@@ -283,7 +277,7 @@ function* findNewest(source: JobSource, purpose: Purpose, name: string): Scans<L
 
 function* describeNewest(source: JobSource): Scans<string> {
   let text = "to list jobs: gpumesh ps";
-  yield* scan(source.jobs({ user: source.caller }), ({ id, name, user }) => {
+  yield* scan(source.jobs(), ({ id, name, user }) => {
     if (user === source.caller) text = `your newest is ${id} (${name}). To list jobs: gpumesh ps`;
     return user === source.caller;
   });

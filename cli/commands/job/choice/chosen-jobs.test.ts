@@ -3,6 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { ApiHandlers } from "../../../../proto/gen/gpumesh/v1/Api.ts";
 import { TestBench, type Ran } from "../../../cli.fixture.ts";
 import type { Job } from "../../../client/client.ts";
+import { selectAmong } from "../../../client/selection.fixture.ts";
 import { failure, job } from "../../../client/test-mesh.fixture.ts";
 
 const bench = new TestBench();
@@ -20,21 +21,17 @@ const jobs = [
   job({ id: 12, name: "prepare", state: "succeeded" }),
 ];
 
-/** A mesh with these jobs, whose leader lacks SelectJobs and ignores most filters. Returns the numbers of those that were cancelled. */
+/** A mesh with these jobs. Returns the numbers of those that were cancelled. */
 async function serveJobs(): Promise<readonly number[]> {
   const cancelled: number[] = [];
   const handlers: Partial<ApiHandlers> = {
-    ListJobs: ({ request: { states, cursor, limit, filter } }, reply) => {
-      const fitting = jobs
-        .filter(
-          ({ id, state }) => (cursor === 0 || id < cursor) && (states.length === 0 || states.includes(state)),
-        )
-        .filter(({ submittedBy }) => !filter?.users.length || filter.users.includes(submittedBy));
-      const page = fitting.slice(0, limit);
-      const more = fitting.length - page.length;
-      reply(null, { jobs: page, more, cursor: more === 0 ? 0 : (page.at(-1)?.id ?? 0) });
+    SelectJobs: selectAmong(jobs),
+    ListJobs: ({ request: { limit, filter } }, reply) => {
+      const fitting = jobs.filter(
+        ({ submittedBy }) => !filter?.users.length || filter.users.includes(submittedBy),
+      );
+      reply(null, { jobs: fitting.slice(0, limit), more: Math.max(0, fitting.length - limit) });
     },
-    ListSweeps: (_, reply) => reply(null, { sweeps: [] }),
     GetJob: ({ request: { jobId } }, reply) => {
       const found = jobs.find(({ id }) => id === jobId);
       if (found === undefined) reply(failure(status.NOT_FOUND, `there is no job ${jobId}`));
@@ -91,8 +88,7 @@ describe("jobs on the command line", () => {
 
   it("may end by themselves after a filter has chosen them for a cancel", async () => {
     await bench.serve({
-      ListJobs: (_, reply) => reply(null, { jobs: [job({ id: 7, state: "running" })] }),
-      ListSweeps: (_, reply) => reply(null, { sweeps: [] }),
+      SelectJobs: selectAmong([job({ id: 7, state: "running" })]),
       CancelJob: (_, reply) =>
         reply(failure(status.FAILED_PRECONDITION, "job 7 cannot be cancelled: it has already succeeded")),
     });
@@ -138,16 +134,15 @@ describe("jobs on the command line", () => {
     const trial = (id: number, sweepId: number) =>
       job({ id, name: `exp-${id}`, state: "running", trial: { sweepId, index: 0 } as Job["trial"] });
     await bench.serve({
-      ListJobs: (_, reply) => reply(null, { jobs: [trial(6, 5), trial(4, 3)] }),
-      ListSweeps: (_, reply) =>
-        reply(null, {
-          sweeps: [
-            { id: 5, name: "other", submittedBy: "ada" },
-            { id: 3, name: "exp", submittedBy: "ada" },
-            { id: 2, name: "exp", submittedBy: "bob" },
-            { id: 1, name: "exp", submittedBy: "ada", ended: true },
-          ],
-        }),
+      SelectJobs: selectAmong(
+        [trial(6, 5), trial(4, 3)],
+        [
+          { id: 5, name: "other", user: "ada", hasEnded: false },
+          { id: 3, name: "exp", user: "ada", hasEnded: false },
+          { id: 2, name: "exp", user: "bob", hasEnded: false },
+          { id: 1, name: "exp", user: "ada", hasEnded: true },
+        ],
+      ),
       CancelJob: ({ request }, reply) => {
         cancelled.push(request.jobId);
         reply(null, {});
@@ -196,7 +191,10 @@ describe("jobs on the command line", () => {
 
   it("are the caller's newest by name, also if it begins with a digit", async () => {
     await serveJobs();
-    expect((await gpumesh("show", "train")).stdout).toMatch(/^job 24 \(train\) is queued/);
+    expect(await gpumesh("show", "train")).toMatchObject({
+      stderr: "",
+      stdout: expect.stringMatching(/^job 24 \(train\) is queued/),
+    });
     expect(await gpumesh("wait", "3d")).toMatchObject({ exitCode: 3 });
     expect(await gpumesh("show", "eval")).toMatchObject({
       exitCode: 1,
