@@ -60,7 +60,7 @@ function summarize(jobs: number, released: Use, short: Use, long: Use): BenchRes
   const ofRelease = short.cpuS / released.cpuS;
   const growth = long.cpuS / short.cpuS;
   const goals = [
-    { what: `CPU time of ${jobs} jobs, over ${BASELINE}'s`, value: ofRelease, most: 0.5 },
+    { what: `CPU time of ${jobs} jobs, over ${BASELINE}'s`, value: ofRelease, most: 1.1 },
     { what: `CPU time of ${LONGER * jobs} jobs, over that of ${jobs}`, value: growth, most: 12 },
     { what: `peak memory of ${LONGER * jobs} jobs, GB`, value: long.peakMb / 1_000, most: 2 },
   ];

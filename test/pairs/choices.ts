@@ -121,8 +121,6 @@ const NO_MOUNTS = { event: "requeue without mounts" } as const;
 /** Nobody can ask for these. */
 export const IMPOSSIBLE: readonly Partial<Row>[] = [
   { event: "resume from an export", export: "none" },
-  // The newest release has no named marks.
-  { event: "upgrade", save: "named" },
   // These need a mount. Rented machines get their daemon from the archive, with all rights.
   { ...NO_MOUNTS, software: "image" },
   { ...NO_MOUNTS, volume: "bucket" },
