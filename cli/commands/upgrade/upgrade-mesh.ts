@@ -243,7 +243,7 @@ export class Upgrade {
     if (interruptions.length > 0)
       note(
         this.#cli,
-        "Until all nodes are upgraded, a daemon restart of more than 4 s may interrupt jobs. To avoid that, press Ctrl-C, and drain each node before its upgrade.",
+        "A daemon restart of more than 4 s may interrupt jobs. To avoid that, press Ctrl-C, and drain each node before its upgrade.",
       );
   }
 

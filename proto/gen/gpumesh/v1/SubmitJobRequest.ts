@@ -30,7 +30,7 @@ export interface SubmitJobRequest {
    */
   'code'?: (_gpumesh_v1_Content | null);
   /**
-   * The checkout from which the job is submitted. Ignored until all nodes support it.
+   * The checkout from which the job is submitted.
    */
   'git'?: (_gpumesh_v1_GitCommit | null);
   /**
@@ -85,7 +85,7 @@ export interface SubmitJobRequest__Output {
    */
   'code': (_gpumesh_v1_Content__Output | null);
   /**
-   * The checkout from which the job is submitted. Ignored until all nodes support it.
+   * The checkout from which the job is submitted.
    */
   'git'?: (_gpumesh_v1_GitCommit__Output | null);
   /**
