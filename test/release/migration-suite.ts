@@ -224,6 +224,8 @@ export function itMigratesFrom(released: Release, ending: Ending): void {
       nodeCount,
       // On a busy machine, a restarting daemon may be away for longer than a lease.
       onNodeLost: "wait",
+      // Each node saves its own part, but from format 10 on a gang shares its folder by default.
+      ...(!isFrozen({ format }) && { shared: false }),
       data: [{ name: "words" }],
       checkpoint: { path: "steps" },
       launch: { everyNode: { commandLine: `sh save-on-order.sh ${path("order")}-$GPUMESH_JOB_ID` } },
