@@ -32,7 +32,7 @@ const QUERIES = [
 
 it.each<[string, (host: GpuHost) => void]>([
   ["is idle", () => {}],
-  ["is busy", (host) => host.set(0, { percent: 100, watts: 240 })],
+  ["is busy", (host) => host.set(0, { percent: 100, "memory-percent": 40, watts: 240 })],
   ["has a process", (host) => host.run(`echo 9000 >/run/gpus/0/pids/${process.pid}`)],
   ["has memory errors", (host) => host.set(0, { "ecc-errors": 3, remap: 2 })],
   ["needs a reset", (host) => host.set(0, { "needs-reset": 1, "needs-drain": 1 })],

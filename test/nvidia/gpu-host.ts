@@ -12,6 +12,8 @@ const NAMESPACES = ["--mount", "--uts", "--ipc"];
 export interface GpuFacts {
   /** The utilization. */
   readonly percent?: number;
+  /** The utilization of its memory. */
+  readonly "memory-percent"?: number;
   /** The power, of at most 250. */
   readonly watts?: number;
   readonly lost?: 0 | 1;

@@ -4,6 +4,8 @@ import type { GpuFacts, GpuHost } from "./gpu-host.ts";
 import { startGpuMesh } from "./gpu-mesh.ts";
 
 const COMPUTES = { percent: 100, watts: 240 };
+/** The share of the power limit is that of a small LSTM on an H200. */
+const COMPUTES_LITTLE = { percent: 100, "memory-percent": 1, watts: 58 };
 const WAITS_IN_NCCL = { percent: 100, watts: 70 };
 const RESTS = { percent: 0, watts: 35 };
 
@@ -15,7 +17,7 @@ const SPIN = "while :; do timeout 0.1 sh -c 'while :; do :; done'; sleep 0.4; do
 
 it("a silent job is hung if its GPU rests or waits in NCCL, but not if it computes", async () => {
   const { mesh, runOn } = await startNode();
-  const computing = await runOn(COMPUTES, { command: SLEEP, onHang: "fail", hangAfter: "12s" });
+  const computing = await runOn(COMPUTES_LITTLE, { command: SLEEP, onHang: "fail", hangAfter: "12s" });
   const waiting = await runOn(WAITS_IN_NCCL, { command: SPIN, onHang: "fail", hangAfter: "20s" });
   const unused = await runOn(RESTS, { command: SLEEP, onHang: "fail", hangAfter: "20s" });
   for (const id of [waiting, unused])
@@ -38,7 +40,7 @@ it("a MIG device reports no utilization, so its job is hung only once the GPU's 
 it("a pool's idle limit cancels the jobs whose GPUs rest or wait in NCCL", async () => {
   const { mesh, runOn } = await startNode();
   expect(await mesh.client.setPool("default", JSON.stringify({ limits: { idle: "20s" } }))).toEqual([]);
-  const computing = await runOn(COMPUTES, { command: SLEEP });
+  const computing = await runOn(COMPUTES_LITTLE, { command: SLEEP });
   const waiting = await runOn(WAITS_IN_NCCL, { command: SLEEP });
   const unused = await runOn(RESTS, { command: SLEEP });
   for (const id of [waiting, unused])

@@ -4,12 +4,13 @@ BEGIN {
   RS = "<"; FS = ">"; gpus = 0
   LOSS = "GPU is lost.  Reboot the system to recover this GPU\n\n"
   ECC = "ecc.errors.uncorrected.volatile.total"
-  unit["utilization.gpu"] = " [%]"; unit["memory.used"] = " [MiB]"; unit["power.draw"] = unit["power.limit"] = " [W]"
+  unit["utilization.gpu"] = unit["utilization.memory"] = " [%]"; unit["memory.used"] = " [MiB]"; unit["power.draw"] = unit["power.limit"] = " [W]"
 }
 
 $1 ~ /^gpu id=/ { split($1, quoted, "\""); bus[gpus] = quoted[2] }
 $1 == "uuid" { note("uuid", $2) }
 $1 == "gpu_util" { note("utilization.gpu", $2) }
+$1 == "memory_util" { note("utilization.memory", $2) }
 $1 == "used" && !inside["mig_devices"] { note("memory.used", $2) }
 $1 == "gpu_temp" { sub(/ C/, "", $2); note("temperature.gpu", $2) }
 $1 ~ /^[a-z_]*power_draw$/ { note("power.draw", $2) }

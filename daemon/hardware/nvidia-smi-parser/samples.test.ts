@@ -9,6 +9,7 @@ const row = "GPU-0123abcd, 100 %, 7484 MiB, 63, 144.97 W, 2, 0x00000000000000C8,
 const sample: GpuSample = {
   uuid: "GPU-0123abcd",
   gpuPercent: 100,
+  memoryPercent: null,
   memoryUsedMiB: 7484,
   temperatureC: 63,
   powerW: 144.97,
@@ -61,4 +62,22 @@ it.each([
   const fields = ["uuid", "utilization.gpu", "power.draw", "power.limit"];
   const read = sampleIn(`GPU-00000000-0000-0000-0000-000000000001, ${cells}`, fields);
   expect(read && isComputing(read)).toBe(expected);
+});
+
+// Recorded on an H200 with driver 580.178.04.
+it.each([
+  ["has an idle process", "0 %, 0 %, 126.41 W", false],
+  ["runs a kernel that spins", "100 %, 0 %, 126.62 W", false],
+  ["waits in an all-reduce of NCCL", "100 %, 0 %, 126.32 W", false],
+  ["trains a small LSTM", "57 %, 1 %, 146.57 W", true],
+  ["trains that LSTM in a CUDA graph", "100 %, 1 %, 162.41 W", true],
+  ["runs one narrow kernel after the other", "100 %, 1 %, 133.21 W", true],
+])("a GPU of 700 W that %s, at %s, computes: %s", (_, cells, expected) => {
+  const fields = ["uuid", "utilization.gpu", "utilization.memory", "power.draw", "power.limit"];
+  const read = sampleIn(`GPU-0123abcd, ${cells}, 700.00 W`, fields);
+  expect(read && isComputing(read)).toBe(expected);
+});
+
+it("memory traffic without a kernel, as for a display, is no work", () => {
+  expect(isComputing({ ...sample, gpuPercent: 0, memoryPercent: 3 })).toBe(false);
 });

@@ -5,6 +5,8 @@ export interface GpuSample {
   readonly uuid: string;
   /** Null on a GPU in MIG mode. */
   readonly gpuPercent: number | null;
+  /** The share of time in which its memory was read or written. */
+  readonly memoryPercent: number | null;
   readonly memoryUsedMiB: number | null;
   readonly temperatureC: number | null;
   readonly powerW: number | null;
@@ -29,6 +31,7 @@ export const SAMPLE_FIELDS: readonly string[] = [
   "temperature.gpu",
   "power.draw",
   "power.limit",
+  "utilization.memory",
   "ecc.errors.uncorrected.volatile.total",
   "clocks_throttle_reasons.active",
   "gpu_recovery_action",
@@ -56,6 +59,7 @@ export function sampleIn(line: string, columns: readonly string[]): GpuSample | 
   return {
     uuid,
     gpuPercent: quantityOf(cell("utilization.gpu"), "%"),
+    memoryPercent: quantityOf(cell("utilization.memory"), "%"),
     memoryUsedMiB: quantityOf(cell("memory.used"), "MiB"),
     temperatureC: countOf(cell("temperature.gpu")),
     powerW: quantityOf(cell("power.draw"), "W"),
@@ -80,16 +84,17 @@ export function healthDiffers(before: GpuSample, after: GpuSample): boolean {
 }
 
 /**
- * Whether the GPU does work. A kernel that waits for other ranks keeps it fully busy at little more than idle power:
- * about 70 W in github.com/NVIDIA/nccl/issues/968. Without readings of power, a busy GPU counts as working.
+ * Whether the GPU does work. A kernel that waits for other ranks keeps it fully busy at about idle power, and leaves its
+ * memory alone. Power alone proves no wait: an H200 of 700 W waits at 126 W, and trains a small network at 162 W.
+ * Without readings of power, a busy GPU counts as working.
  * A GPU in MIG mode reports no utilization, so its power alone decides.
  */
-export function isComputing({ gpuPercent, powerW, powerLimitW }: GpuSample): boolean {
+export function isComputing({ gpuPercent, memoryPercent, powerW, powerLimitW }: GpuSample): boolean {
   const isUnderLoad =
     powerW === null || powerLimitW === null ? null : powerW > powerLimitW * WAITING_POWER_SHARE_MAX;
   if (gpuPercent === null) return isUnderLoad ?? false;
   if (gpuPercent < WAITING_PERCENT_MIN) return gpuPercent > 0;
-  return isUnderLoad ?? true;
+  return (memoryPercent ?? 0) > 0 || (isUnderLoad ?? true);
 }
 
 export const WAITING_PERCENT_MIN = 99;

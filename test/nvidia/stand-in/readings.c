@@ -34,7 +34,7 @@ static int supply(const char *name, void *device, unsigned *result, unsigned val
 /* According to nvml.h, a GPU in MIG mode reports none. The second rate is that of the memory. */
 static int nvmlDeviceGetUtilizationRates(void *device, unsigned *rates) {
   if (fact_of(device, "mig", 2) == 1) return call(__func__, device, rates);
-  rates[1] = 0;
+  rates[1] = fact_of(device, "memory-percent", 0);
   return supply(__func__, device, rates, fact_of(device, "percent", 0));
 }
 
