@@ -1,0 +1,61 @@
+import assert from "node:assert/strict";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Command, requireSuccess } from "./command.ts";
+import type { GpuNode } from "./gpu-node.ts";
+import { listProcesses } from "./processes.ts";
+import { Skip } from "./report.ts";
+
+const DRIVER_MIN = 580;
+const CALLER = `exec '${process.execPath}' --no-warnings '${join(import.meta.dirname, "cuda-checkpoint.ts")}'`;
+const LAST_SUSPENSION_SECONDS_MAX = 30;
+
+/**
+ * Brings suspended processes back, and says how long both directions took. The GPU must have their memory free: a
+ * restore that lacks it cannot be repeated.
+ */
+export type Resume = () => Promise<string>;
+
+/** Suspends and resumes processes through NVIDIA's driver. */
+export class DriverSuspension {
+  readonly #node: GpuNode;
+  readonly #restored = new Set<number>();
+
+  static async open(node: GpuNode): Promise<DriverSuspension> {
+    const driver = await node.query("driver_version");
+    if (Number.parseInt(driver) < DRIVER_MIN) throw new Skip(`driver ${driver} is older than ${DRIVER_MIN}`);
+    return new DriverSuspension(node);
+  }
+
+  private constructor(node: GpuNode) {
+    this.#node = node;
+    node.beforeKill(async () => {
+      const alive = listProcesses().filter(({ pid }) => this.#restored.has(pid));
+      await Promise.all(alive.map(({ pid }) => suspendForGood(pid)));
+    });
+  }
+
+  async suspend(pids: readonly number[]): Promise<Resume> {
+    assert.ok(pids.length > 0, "the program has no process on the GPU");
+    const caller = this.#node.start(`${CALLER} ${pids.join(" ")}`);
+    await this.#node.until(() => caller.stdout !== "" || !caller.isRunning);
+    if (!caller.isRunning) requireSuccess(await caller.ended);
+    for (const pid of pids) this.#restored.delete(pid);
+    const left = (await this.#node.queryProcesses()).filter((pid) => pids.includes(pid));
+    assert.deepEqual(left, [], "suspended processes are still on the GPU");
+    return async () => {
+      for (const pid of pids) this.#restored.add(pid);
+      process.kill(caller.pid, "SIGUSR2");
+      const [out, back] = requireSuccess(await caller.ended).split("\n");
+      return `${out} s out, ${back} s back`;
+    };
+  }
+}
+
+/** Killing a restored process has hung a host, unless it was suspended first: github.com/NVIDIA/cuda-checkpoint/issues/53. */
+async function suspendForGood(pid: number): Promise<void> {
+  const caller = new Command(`${CALLER} ${pid}`, "/", process.env);
+  for (let waited = 0; waited < LAST_SUSPENSION_SECONDS_MAX; waited += 1)
+    if (caller.stdout === "" && caller.isRunning) await sleep(1_000);
+  await caller.kill();
+}
