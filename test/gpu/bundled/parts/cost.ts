@@ -8,7 +8,7 @@ const NOW_MS = "date +%s%3N";
 const JOBS = 6;
 const MEASURED_SECONDS = 20;
 
-/** Figures without a limit: they depend on the machine. */
+/** These times have no limit, because they depend on the machine. */
 export async function cost(node: GpuNode, check: Check): Promise<void> {
   await check("the time from the end of one GPU job's command to the start of the next", async () => {
     const command = `echo began $(${NOW_MS}); python3 hold.py 1; echo ended $(${NOW_MS})`;
