@@ -160,8 +160,8 @@ export class Connection {
     if (signal.aborted) throw abortReason(signal);
     if (checkedChannels.has(this.#line(this.address).api)) return;
     this.#versionCheck ??= this.unary("getMesh", {})
-      .then(({ version }) => {
-        checkLeaderVersion(version);
+      .then(async (mesh) => {
+        await checkLeaderVersion(mesh, async () => (await this.unary("listPools", {})).pools);
         const line = this.#lines.get(this.address);
         if (line !== undefined) checkedChannels.add(line.api);
       })

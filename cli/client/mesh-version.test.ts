@@ -20,6 +20,7 @@ async function serveVersion(version: string, others: Partial<ApiHandlers> = {}):
   await bench.serve({
     GetMesh: (_, reply) => reply(null, noted("GetMesh", { version })),
     ListNodes: (_, reply) => reply(null, { nodes: [node({ version })] }),
+    ListPools: (_, reply) => reply(null, { pools: [{ name: "default", expandsSecrets: true }] }),
     ListJobs: (_, reply) => reply(null, noted("ListJobs", {})),
     SubmitJob: (_, reply) => reply(null, noted("SubmitJob", { jobId: 7 })),
     ...others,
@@ -38,6 +39,15 @@ it.each([
   expect(stderr).toBe(
     `gpumesh: the mesh runs gpumesh ${version}, and this client needs 0.9.0 or later. For the steps to upgrade the mesh: gpumesh mesh upgrade gpumesh-VERSION-linux-x64.tar.gz\n`,
   );
+  expect([exitCode, new Set(calls)]).toEqual([1, new Set(["GetMesh"])]);
+});
+
+it("a leader of 0.9.0 gets no job while its mesh still has an older format", async () => {
+  const calls = await serveVersion("0.9.0", {
+    ListPools: (_, reply) => reply(null, { pools: [{ name: "default", expandsSecrets: false }] }),
+  });
+  const { exitCode, stderr } = await bench.run(["run", "--detach", "--no-upload", "ls"]);
+  expect(stderr).toContain("the upgrade of the mesh to 0.9.0 is not finished");
   expect([exitCode, new Set(calls)]).toEqual([1, new Set(["GetMesh"])]);
 });
 

@@ -92,7 +92,7 @@ export async function serve(
 ): Promise<TestServer> {
   const server = new grpc.Server();
   if (certificates !== null) server.addService(loadMesh().Certificates.service, certificates);
-  const GetMesh: ApiHandlers["GetMesh"] = (_, done) => done(null, { version: "0.9.0" });
+  const GetMesh: ApiHandlers["GetMesh"] = (_, done) => done(null, { version: "0.10.0" });
   server.addService(loadApi().Api.service, { GetMesh, ...handlers });
   const { certificate, key } = mesh.daemon;
   const pair = { cert_chain: Buffer.from(certificate), private_key: Buffer.from(key) };
