@@ -86,6 +86,15 @@ describe("test:long", () => {
     expect(code).toBe(1);
   });
 
+  it("fails for a file whose tests all skip themselves, but only as root", async () => {
+    const runUnit: Machine["runUnit"] = ({ files }) =>
+      Promise.resolve({ ...EMPTY_OUTCOME, skippedFiles: files });
+    const { code, output } = await run(LONG, { runUnit });
+    expect(output).toContain(`${PLAIN_FILE} was asked for, but skipped all its tests`);
+    expect(code).toBe(1);
+    expect(await run(LONG, { ...without("root"), runUnit })).toMatchObject({ code: 0 });
+  });
+
   it("only lists that file for another user than root", async () => {
     const { code, output } = await run(LONG, without("root", "docker"));
     expect(output).toMatch(new RegExp(`no docker: .*${DOCKER_FILE}`));

@@ -107,11 +107,13 @@ class Run {
   }
 
   #isRequired(need: Need): boolean {
-    const { required, isStrict } = this.#request;
-    const { whyNot, hasMicromamba } = this.#machine;
-    if (required.includes(need)) return true;
-    // The set-up goes on after a failed download, which must not pass for a green run.
-    return isStrict && whyNot("root") === undefined && canSetUp(need, hasMicromamba);
+    if (this.#request.required.includes(need)) return true;
+    return this.#isStrict && canSetUp(need, this.#machine.hasMicromamba);
+  }
+
+  /** Root's set-up goes on after a failed download, which must not pass for a green run. */
+  get #isStrict(): boolean {
+    return this.#request.isStrict && this.#machine.whyNot("root") === undefined;
   }
 
   /** Returns the number of units for which the slice had no time. */
@@ -162,7 +164,9 @@ class Run {
     this.#progress.delete(unit);
     if (signal.aborted) return;
 
-    const forbidden = this.#request.forbidsSkips ? (ran.skippedFiles ?? []) : [];
+    // Files of CI skip themselves for what no set-up can give: public data, or an ability of the kernel.
+    const mustRun = this.#request.forbidsSkips || (this.#isStrict && suite.stage === "long");
+    const forbidden = mustRun ? (ran.skippedFiles ?? []) : [];
     const outcome = addFaults(
       ran,
       forbidden.map((file) => `${file} was asked for, but skipped all its tests`),
