@@ -1,4 +1,5 @@
 // Needs: python
+// Covers: clients/python
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,5 @@
 // Needs: chromium
+// Covers: dashboard
 import { describe, expect, it } from "vitest";
 import {
   delay,

@@ -1,4 +1,5 @@
 // Needs: chromium
+// Covers: dashboard
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { TestMesh } from "../harness/test-mesh.ts";

@@ -1,4 +1,5 @@
 // Needs: chromium, python
+// Covers: dashboard
 import { describe } from "vitest";
 import { downloadCases } from "./cases/downloads.ts";
 

@@ -1,4 +1,5 @@
 // Needs: chromium
+// Covers: dashboard
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";

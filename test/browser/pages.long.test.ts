@@ -1,4 +1,5 @@
 // Needs: chromium, python
+// Covers: dashboard
 import { describe } from "vitest";
 import { accessibilityCases } from "./cases/accessibility.ts";
 import { chartCases } from "./cases/charts.ts";

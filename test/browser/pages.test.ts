@@ -1,4 +1,5 @@
 // Needs: chromium, python
+// Covers: dashboard
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import { accessibilityCases } from "./cases/accessibility.ts";

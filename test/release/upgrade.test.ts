@@ -1,4 +1,5 @@
 // Needs: mpi, release
+// Covers: migration, cli/commands/upgrade
 import { execFile } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -18,6 +18,14 @@ describe("with --affected, a file of the long stage", () => {
     expect(filesFor("scheduler/queue/order.ts")).toContain("scheduler/cycle.forecast.long.test.ts");
   });
 
+  it.each([
+    ["clients/python/gpumesh.py", "test/cluster/access/python-client.long.test.ts"],
+    ["slurm/model/native-job.ts", "test/slurm/scripts.long.test.ts"],
+    ["dashboard/job-files.ts", DOWNLOADS],
+  ])("runs if it says that it covers the folder of %s", (changed, file) => {
+    expect(filesFor(changed)).toContain(file);
+  });
+
   it("is left to the meshes of npm test if only its daemons depend on the change", () => {
     const files = filesFor("scheduler/queue/order.ts");
     expect(files).not.toContain(DOWNLOADS);

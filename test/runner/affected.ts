@@ -29,11 +29,12 @@ export function unitsForChange(changed: readonly string[], withDependents: boole
   const present = changed.filter((path) => existsSync(join(repositoryRoot, path)));
   const project = withDependents ? readProject(repositoryRoot) : [];
   const dependents = findDependents(project, changed);
-  // Through its daemons, a test in test/ depends on all of the product. So only what the test's own code uses counts.
+  // Through its daemons, a test in test/ depends on all of the product. So only what its own code uses counts, and what it covers.
   const testCode = project.filter(({ path }) => isTestCode(path));
   const affected = [
     ...findDependents(testCode, changed),
     ...[...dependents].filter((path) => !isTestCode(path)),
+    ...testCode.filter((file) => coversAny(file, changed)).map(({ path }) => path),
   ];
   const affectsAll = withDependents && changed.some((path) => SETTINGS.includes(path));
   const hasScripts = present.some((path) => !/\.(?:ts|md|json|proto)$/.test(path));
@@ -80,6 +81,12 @@ export function findDependents(
     for (const name of path.endsWith(".ts") ? [path] : [path, basename(path)])
       for (const { user } of users.get(name) ?? []) found.add(user);
   return found;
+}
+
+/** A test names the folders that it is about in a line such as `// Covers: state, model`. */
+function coversAny({ text }: SourceFile, changed: readonly string[]): boolean {
+  const folders = /^\/\/ Covers: (.+)$/m.exec(text)?.[1]?.split(", ") ?? [];
+  return changed.some((path) => folders.some((folder) => path.startsWith(`${folder}/`)));
 }
 
 function isTestCode(path: string): boolean {

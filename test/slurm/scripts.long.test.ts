@@ -1,4 +1,5 @@
 // Needs: mpi
+// Covers: slurm, cli/commands/slurm
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";

@@ -1,4 +1,5 @@
 // Needs: python
+// Covers: clients/python
 import { execFile } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
