@@ -1,9 +1,11 @@
+import { addAbortListener } from "node:events";
 import { chmodSync, cpSync, existsSync, mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Job } from "../../../cli/client/client.ts";
 import type { Node__Output } from "../../../proto/gen/gpumesh/v1/Node.ts";
 import { Command, requireSuccess } from "./command.ts";
+import { readProcessFile } from "./processes.ts";
 import { type Ended, type Report, Skip } from "./report.ts";
 
 const ARCHIVE = join(import.meta.dirname, "gpumesh");
@@ -15,7 +17,8 @@ export class GpuNode implements AsyncDisposable {
   readonly folder = mkdtempSync("/var/tmp/gpumesh-gpu-test-");
   readonly project = join(this.folder, "project");
   readonly #env: NodeJS.ProcessEnv = {
-    ...process.env,
+    // With sudo's variables, the installer would give the credentials to sudo's caller.
+    ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("SUDO_"))),
     GPUMESH_CONTEXT: join(this.folder, "owner"),
     HF_HUB_OFFLINE: "1",
   };
@@ -23,7 +26,7 @@ export class GpuNode implements AsyncDisposable {
   readonly #running = new Set<Command>();
   readonly #beforeKill: (() => Promise<void>)[] = [];
   #killed = Promise.resolve();
-  #deadline = new AbortController().signal;
+  #stop = new AbortController().signal;
 
   static async install(report: Report): Promise<GpuNode> {
     await using undo = new AsyncDisposableStack();
@@ -58,20 +61,15 @@ export class GpuNode implements AsyncDisposable {
     cpSync(join(import.meta.dirname, "programs"), this.project, { recursive: true });
   }
 
-  /** Runs a part. Once the time is up, its commands are killed and its waits fail. It leaves no job or process. */
-  async within(limitMs: number, part: () => Promise<void>): Promise<void> {
-    const timeUp = new AbortController();
-    this.#deadline = timeUp.signal;
-    const timer = setTimeout(() => {
-      timeUp.abort(new Error(`the part's time limit (${limitMs / 1_000}s) is exceeded`));
-      void this.#killAll();
-    }, limitMs);
+  /** Runs a part. Once the signal aborts, its commands are killed and its waits fail. It leaves no job or process. */
+  async runPart(stop: AbortSignal, part: () => Promise<void>): Promise<void> {
+    this.#stop = stop;
     try {
+      using _ = addAbortListener(stop, () => void this.#killAll());
       await part();
     } finally {
-      clearTimeout(timer);
       await this.#killAll();
-      this.#deadline = new AbortController().signal;
+      this.#stop = new AbortController().signal;
       await this.type("gpumesh job cancel --user all --now; gpumesh pool set default --set limits.idle=null");
     }
   }
@@ -90,7 +88,7 @@ export class GpuNode implements AsyncDisposable {
 
   async type(line: string): Promise<Ended> {
     const ended = await this.start(line).ended;
-    this.#deadline.throwIfAborted();
+    this.#stop.throwIfAborted();
     return ended;
   }
 
@@ -102,15 +100,15 @@ export class GpuNode implements AsyncDisposable {
   /** Like `does`, for a question that is asked often. The report leaves it out. */
   async ask(line: string): Promise<string> {
     const ended = await this.#spawn(line).ended;
-    this.#deadline.throwIfAborted();
+    this.#stop.throwIfAborted();
     return requireSuccess(ended);
   }
 
-  /** Polls until the part's time is up. */
+  /** Polls until the part is stopped. */
   async until(holds: () => boolean | Promise<boolean>): Promise<void> {
     while (!(await holds())) {
       await sleep(POLL_MS);
-      this.#deadline.throwIfAborted();
+      this.#stop.throwIfAborted();
     }
   }
 
@@ -175,6 +173,12 @@ export class GpuNode implements AsyncDisposable {
     return list === "" ? [] : list.split("\n").map(Number);
   }
 
+  /** Those of them that belong to the job. */
+  async queryProcessesOf(id: number): Promise<readonly number[]> {
+    const pids = await this.queryProcesses();
+    return pids.filter((pid) => readProcessFile(pid, "environ").split("\0").includes(`GPUMESH_JOB_ID=${id}`));
+  }
+
   /** Skips the check if Python lacks one of these packages. */
   async requirePackages(...names: readonly string[]): Promise<void> {
     const find =
@@ -198,7 +202,7 @@ export class GpuNode implements AsyncDisposable {
   }
 
   #spawn(line: string): Command {
-    this.#deadline.throwIfAborted();
+    this.#stop.throwIfAborted();
     const command = new Command(line, this.project, this.#env);
     this.#running.add(command);
     void command.ended.then(() => this.#running.delete(command));

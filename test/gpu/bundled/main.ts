@@ -42,19 +42,39 @@ async function main(): Promise<number> {
   if (process.getuid?.() !== 0)
     throw new Error("the installer needs root. Run: sudo env PATH=$PATH sh run.sh");
   if (["/opt/gpumesh", "/var/lib/gpumesh"].some(existsSync))
-    throw new Error("this machine has /opt/gpumesh or /var/lib/gpumesh already. Use a disposable machine");
+    throw new Error(
+      "gpumesh is installed here, and the checks need a disposable machine. If an earlier run has left it, remove it with all its data: sh /opt/gpumesh/current/install.sh uninstall --purge",
+    );
 
+  const interrupted = listenForInterrupts();
   const report = new Report(values.report);
   report.begin("install");
   await using node = await GpuNode.install(report);
   for (const [name, part] of PARTS) {
     if (positionals.length > 0 && !positionals.includes(name)) continue;
+    interrupted.throwIfAborted();
     report.begin(name);
+    const timeUp = new AbortController();
+    const exceeded = new Error(`the part's time limit (${PART_MS_MAX / 1_000}s) is exceeded`);
+    using _ = setTimeout(() => timeUp.abort(exceeded), PART_MS_MAX);
     await node
-      .within(PART_MS_MAX, () => part(node, report.check))
+      .runPart(AbortSignal.any([interrupted, timeUp.signal]), () => part(node, report.check))
       .catch((error: unknown) => report.addError("the part runs to its end", error));
   }
   return report.summarize() ? 0 : 1;
+}
+
+/** No signal ends this process, because it must first end the jobs and uninstall gpumesh. */
+function listenForInterrupts(): AbortSignal {
+  const interrupted = new AbortController();
+  // The terminal may be gone.
+  for (const stream of [process.stdout, process.stderr]) stream.on("error", () => undefined);
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const)
+    process.on(signal, () => {
+      console.error("Ending the jobs, and uninstalling gpumesh.");
+      interrupted.abort(new Error(`interrupted by ${signal}`));
+    });
+  return interrupted.signal;
 }
 
 try {

@@ -15,7 +15,7 @@ export function listProcesses(): readonly Process[] {
   return readdirSync("/proc")
     .filter((name) => /^\d+$/.test(name))
     .flatMap((pid) => {
-      const [, name, rest] = /\((.*)\) (.*)/s.exec(readStat(pid)) ?? [];
+      const [, name, rest] = /\((.*)\) (.*)/s.exec(readProcessFile(Number(pid), "stat")) ?? [];
       if (name === undefined || rest === undefined) return [];
       const fields = rest.split(" ").map(Number);
       const ticks = fields.slice(11, 15).reduce((sum, each) => sum + each);
@@ -29,10 +29,10 @@ export function listTree(root: number, all = listProcesses()): readonly Process[
   return [...all.filter(({ pid }) => pid === root), ...below];
 }
 
-/** Empty if the process has ended. */
-function readStat(pid: string): string {
+/** A file of /proc/PID; empty if the process has ended. */
+export function readProcessFile(pid: number, name: string): string {
   try {
-    return readFileSync(`/proc/${pid}/stat`, "utf8");
+    return readFileSync(`/proc/${pid}/${name}`, "utf8");
   } catch (error) {
     if (["ENOENT", "ESRCH"].includes((error as NodeJS.ErrnoException).code ?? "")) return "";
     throw error;

@@ -69,7 +69,7 @@ export class Report {
     );
     const counts = Object.entries(results).map(([result, checks]) => `${checks.length} ${result}`);
     console.log(
-      `\n${counts.join(", ")}. The report is ${this.#path}; it has this machine's name and its GPU's UUID.`,
+      `\n${counts.join(", ")}. The report is ${this.#path}; it has this machine's name and addresses, and its GPU's serial number.`,
     );
     return results.failed === undefined;
   }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { GpuNode } from "../gpu-node.ts";
-import { listProcesses, listTree } from "../processes.ts";
+import { listProcesses, listTree, readProcessFile } from "../processes.ts";
 import type { Check } from "../report.ts";
 
 const NOW_MS = "date +%s%3N";
@@ -35,7 +35,9 @@ export async function cost(node: GpuNode, check: Check): Promise<void> {
 async function measureDaemon(node: GpuNode): Promise<string> {
   const programs = await node.queryProcesses();
   // The sampler is a child of the daemon, and runs as long as that does.
-  const sampler = listProcesses().find(({ name }) => name === "nvidia-smi");
+  const sampler = listProcesses().find(
+    ({ name, parent }) => name === "nvidia-smi" && readProcessFile(parent, "cmdline").includes("gpumesh"),
+  );
   assert.ok(sampler, "no nvidia-smi samples the GPU");
   const measure = (root: number): number =>
     listTree(root)

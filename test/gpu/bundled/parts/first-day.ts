@@ -28,9 +28,10 @@ export async function firstDay(node: GpuNode, check: Check): Promise<void> {
   await check("doctor finds no fault", () => node.does("gpumesh doctor && gpumesh doctor --machine"));
   await check("pool test --full passes", () => node.does("gpumesh pool test default --full"));
 
-  const login = /gpumesh login \S+/.exec(await node.ask("gpumesh user create tester --role contributor"));
   const asContributor = `export GPUMESH_CONTEXT='${node.folder}/tester';`;
-  await node.ask(`${asContributor} ${login?.[0]}`);
+  // The line with the token stays out of the report.
+  const login = "login=$(gpumesh user create tester --role contributor | grep -o 'gpumesh login [^ ]*')";
+  await node.ask(`${login} && ${asContributor} $login`);
   await checkFirstJobs(node, check, "root", "");
   await checkFirstJobs(node, check, "a contributor", asContributor);
 }

@@ -20,7 +20,7 @@ export async function suspendedJob(node: GpuNode, check: Check): Promise<void> {
       const turns: string[] = [];
       for (const step of [2, 40]) {
         await node.awaitStep(id, step);
-        const pids = await node.queryProcesses();
+        const pids = await node.queryProcessesOf(id);
         const resume = await driver.suspend(pids);
         const ram = await node.does(`awk '/VmRSS/ { printf "%.1f", $2 / 2^20 }' /proc/${pids[0]}/status`);
         await whileFrozen(pids, async () => node.does(`python3 hold.py ${await node.shareInGiB(0.95)}`));
@@ -38,7 +38,7 @@ export async function suspendedJob(node: GpuNode, check: Check): Promise<void> {
     const run = (cell: string) => node.does(`echo '${cell}' >${cells}`);
     await run('import torch; ones = torch.ones(2**28, device="cuda"); print("step 1", flush=True)');
     await node.awaitStep(id, 1);
-    const resume = await driver.suspend(await node.queryProcesses());
+    const resume = await driver.suspend(await node.queryProcessesOf(id));
     await run('print("sum", int(ones.sum(dtype=torch.int64))); exit()');
     const times = await resume();
     assert.match(await node.awaitSuccess(id), new RegExp(`sum ${2 ** 28}$`));
