@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { MigratingState } from "../../../daemon/state-store/migrating-state.ts";
 import { encodeCommand } from "../../../daemon/state-store/store.ts";
-import type { Entry, History, Machine } from "./histories.ts";
+import type { History, Machine } from "./histories.ts";
 
 const REASON_FIELDS: ReadonlySet<string> = new Set(["reason", "because"]);
 const ENTRIES_BETWEEN_RESTARTS = 97;
@@ -10,7 +10,7 @@ const ENTRIES_BETWEEN_RESTARTS = 97;
 export interface Divergence {
   readonly history: number;
   readonly index: number;
-  readonly command: Entry["command"];
+  readonly command: History[number];
   /** The key of a record, or `result` for the answer to the command. */
   readonly key: string;
   readonly released: unknown;
@@ -25,7 +25,7 @@ export function findDivergence(
 ): Divergence | null {
   for (const [history, entries] of histories.entries()) {
     const [one, other] = [new Voter(old), new Voter(today)];
-    for (const [nth, { command }] of entries.entries()) {
+    for (const [nth, command] of entries.entries()) {
       const [index, data] = [nth + 1, encodeCommand(command)];
       for (const key of one.apply(index, data).union(other.apply(index, data))) {
         if (one.read(key) === other.read(key)) continue;

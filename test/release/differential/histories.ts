@@ -16,13 +16,7 @@ export interface Machine {
 export type Release = Machine & typeof Fixture;
 
 /** A raft log; the first entry has index 1. */
-export type History = readonly Entry[];
-
-export interface Entry {
-  readonly command: Command | Migrate;
-  /** Whether the release accepts the command after the frozen formats. */
-  readonly isAccepted: boolean;
-}
+export type History = readonly (Command | Migrate)[];
 
 /** A time in which all nodes have one format. */
 interface Period extends Fixture.History {
@@ -59,15 +53,29 @@ export async function drawHistories(
   return drawn.map((periods) => live(release, periods));
 }
 
+/** The log as an upgraded mesh would have it, where a change shows even if it waits for today's format. */
+export function inPresentFormat(log: readonly Command[]): History {
+  return log.map((command) => inFormat(FORMAT, command));
+}
+
+/** The kinds of command that the machine accepts after the frozen formats. */
+export function* findAcceptedKinds(machine: Machine, history: History): Generator<string> {
+  const state = new machine.MigratingState();
+  for (const [nth, command] of history.entries()) {
+    const { kind } = state.apply({ index: nth + 1, term: 1, data: encodeCommand(command) });
+    if (kind !== "refused" && !isFrozen(state.view.mesh ?? {})) yield command.kind;
+  }
+}
+
 /** Each command is made from the release's state at its entry, so that it names sessions and attempts that exist. */
 function live(release: Release, periods: readonly Period[]): History {
   const machine = new release.MigratingState();
   const { view } = machine;
   const cluster = Object.assign(release.bringUp(), { state: view });
-  const history: Entry[] = [];
+  const history: (Command | Migrate)[] = [];
   const commit = (command: Command | Migrate): void => {
-    const { kind } = machine.apply({ index: history.length + 1, term: 1, data: encodeCommand(command) });
-    history.push({ command, isAccepted: kind !== "refused" && !isFrozen(view.mesh ?? {}) });
+    history.push(command);
+    machine.apply({ index: history.length, term: 1, data: encodeCommand(command) });
     cluster.skip(1_000);
   };
   for (const { format, isRolling, steps } of periods) {

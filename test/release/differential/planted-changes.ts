@@ -4,16 +4,13 @@ import type { Edit } from "../../sim/mutants/mutant.ts";
 interface PlantedChange {
   readonly what: string;
   readonly edit: Edit;
+  /** The histories that must find it. */
+  readonly foundIn: "recorded" | "random";
   /** The keys of the records in which it shows. */
   readonly key: RegExp;
 }
 
 export const PLANTED_CHANGES: readonly PlantedChange[] = [
-  {
-    what: "startGang no longer forgets a job's refusals",
-    edit: { file: "state/apply/start-gang.ts", find: "    refusals: 0,\n", put: "" },
-    key: /^job\//,
-  },
   {
     what: "drainNodes replaces an earlier drain",
     edit: {
@@ -21,20 +18,29 @@ export const PLANTED_CHANGES: readonly PlantedChange[] = [
       find: "drainOf(node.drain, command)",
       put: "drainOf(null, command)",
     },
+    foundIn: "random",
     key: /^node\//,
-  },
-  {
-    what: "registerNode takes a reboot for a pause",
-    edit: {
-      file: "state/apply/nodes.ts",
-      find: "if (isSameBoot) resumeParts(",
-      put: "if (true) resumeParts(",
-    },
-    key: /^job\//,
   },
   {
     what: "the switch from the frozen state machine requeues the attempts of its last format",
     edit: { file: "migration/migrate.ts", find: "CONTINUED_FORMAT = 9", put: "CONTINUED_FORMAT = 10" },
+    foundIn: "random",
+    key: /^job\//,
+  },
+  {
+    what: "setPool drops the pool's rules",
+    edit: { file: "state/apply/pool.ts", find: "...(rules && { rules }),", put: "" },
+    foundIn: "recorded",
+    key: /^mesh$/,
+  },
+  {
+    what: "reportPart ignores that a part has saved",
+    edit: {
+      file: "state/apply/reports.ts",
+      find: "return takeSaved(context, report);",
+      put: "return APPLIED;",
+    },
+    foundIn: "recorded",
     key: /^job\//,
   },
 ];
