@@ -30,6 +30,17 @@ const FORMATS = Array.from({ length: FORMAT }, (_, nth) => nth + 1);
 const FROZEN_FORMATS = FORMATS.filter((format) => isFrozen({ format }));
 /** The frozen state machine has no servers, and no hub. */
 const UNKNOWN_WHILE_FROZEN = ["noteReadiness", "noteDownload", "failDownload"] as const;
+/** Fields of the release that neither its generators nor its recorded tests set. */
+const RARE_FIELDS: { readonly [Kind in Command["kind"]]?: Partial<Extract<Command, { kind: Kind }>> } = {
+  deletePool: { awaitsList: true },
+  drainNodes: { scope: "node" },
+  giveUpMachine: { partial: true },
+  removeNode: { atOnce: true },
+  setDataSet: { workspace: "default" },
+  setPool: { replaces: 0 },
+  setSecret: { workspace: "default" },
+  stopSweep: { reason: "its goal is reached" },
+};
 
 /** The logs of meshes that begin with any format, and are upgraded up to today's. The seed decides them. */
 export async function drawHistories(
@@ -88,7 +99,10 @@ function live(release: Release, periods: readonly Period[]): History {
       if (isFrozen(view.mesh)) commit({ kind: "migrate", at: cluster.now });
     }
     for (const command of release.drawCommands(cluster, steps))
-      if (!isFrozen({ format }) || command.kind !== "submitJob" || !awaitsDownload(command.spec))
+      if (!isFrozen({ format })) {
+        const rare = history.length % 2 === 0 && RARE_FIELDS[command.kind];
+        commit(inFormat(format, { ...command, ...rare } as Command));
+      } else if (command.kind !== "submitJob" || !awaitsDownload(command.spec))
         commit(inFormat(format, command));
   }
   return history;

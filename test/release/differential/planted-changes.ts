@@ -12,12 +12,8 @@ interface PlantedChange {
 
 export const PLANTED_CHANGES: readonly PlantedChange[] = [
   {
-    what: "drainNodes replaces an earlier drain",
-    edit: {
-      file: "state/apply/drain.ts",
-      find: "drainOf(node.drain, command)",
-      put: "drainOf(null, command)",
-    },
+    what: "a drain loses its scope",
+    edit: { file: "state/apply/drain.ts", find: ", ...(scope && { scope }) }", put: " }" },
     foundIn: "random",
     key: /^node\//,
   },
