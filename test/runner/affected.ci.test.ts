@@ -33,6 +33,10 @@ describe("with --affected, a file of the long stage", () => {
   });
 });
 
+it("compares the state machine with the last release after a change to it", () => {
+  expect(filesFor("state/apply/jobs.ts")).toContain("test/release/differential/state-machine.test.ts");
+});
+
 it("leaves the long stage out of the quick loop", () => {
   expect(unitsForChange([DOWNLOADS], false).flatMap(({ files }) => files)).toEqual([]);
 });

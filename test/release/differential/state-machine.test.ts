@@ -1,4 +1,5 @@
 // Needs: release
+// Covers: state, model, migration, daemon/state-store
 import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
