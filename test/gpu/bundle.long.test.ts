@@ -46,7 +46,7 @@ it("the bundle for a real GPU runs under sudo, names what fails or is skipped, a
 it("Ctrl-C ends its jobs, begins no further part, and uninstalls", async () => {
   const { host, run, ended, expectNothingLeft } = await startBundle("mistakes", "cost");
   await expect.poll(() => host.run(LIST_PROCESSES), { timeout: 300_000, interval: 200 }).not.toBe("");
-  run.kill("SIGINT");
+  process.kill(-run.pid!, "SIGINT");
   const output = await ended;
   expect(run.exitCode, output).toBe(2);
   expect(output).not.toMatch(/^cost$/m);
@@ -70,7 +70,11 @@ async function startBundle(...parts: readonly string[]) {
     `${folder}/report.json`,
   ];
   const env = { ...SUDO, PATH: "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", HOME: folder };
-  const run = spawn(program, [...args, ...parts], { env, stdio: ["ignore", "pipe", "inherit"] });
+  const run = spawn(program, [...args, ...parts], {
+    env,
+    detached: true,
+    stdio: ["ignore", "pipe", "inherit"],
+  });
   const ended = Promise.all([text(run.stdout), once(run, "exit")]).then(([output]) => output);
   const expectNothingLeft = (): void => {
     expect(host.run("ls -A /opt /var/lib")).not.toContain("gpumesh");

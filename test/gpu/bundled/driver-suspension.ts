@@ -44,6 +44,8 @@ export class DriverSuspension {
     const left = (await this.#node.queryProcesses()).filter((pid) => pids.includes(pid));
     assert.deepEqual(left, [], "suspended processes are still on the GPU");
     return async () => {
+      // The processes of a stopped part are about to be killed.
+      this.#node.throwIfStopped();
       for (const pid of pids) this.#restored.add(pid);
       process.kill(caller.pid, "SIGUSR2");
       const [out, back] = requireSuccess(await caller.ended).split("\n");

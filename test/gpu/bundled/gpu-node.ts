@@ -74,6 +74,10 @@ export class GpuNode implements AsyncDisposable {
     }
   }
 
+  throwIfStopped(): void {
+    this.#stop.throwIfAborted();
+  }
+
   /** Runs `work` once, before the part's processes and jobs are killed. */
   beforeKill(work: () => Promise<void>): void {
     this.#beforeKill.push(work);

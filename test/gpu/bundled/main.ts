@@ -12,6 +12,7 @@ import { suspendedJob } from "./parts/suspended-job.ts";
 import { suspension } from "./parts/suspension.ts";
 import { type Check, Report } from "./report.ts";
 
+const UNINSTALL = "sh /opt/gpumesh/current/install.sh uninstall --purge";
 const PART_MS_MAX = 180_000;
 const PARTS = new Map<string, (node: GpuNode, check: Check) => Promise<void>>([
   ["first-day", firstDay],
@@ -43,7 +44,7 @@ async function main(): Promise<number> {
     throw new Error("the installer needs root. Run: sudo env PATH=$PATH sh run.sh");
   if (["/opt/gpumesh", "/var/lib/gpumesh"].some(existsSync))
     throw new Error(
-      "gpumesh is installed here, and the checks need a disposable machine. If an earlier run has left it, remove it with all its data: sh /opt/gpumesh/current/install.sh uninstall --purge",
+      `gpumesh is installed here, and the checks need a disposable machine. If an earlier run has left it, remove it with all its data: ${UNINSTALL}`,
     );
 
   const interrupted = listenForInterrupts();
@@ -64,14 +65,19 @@ async function main(): Promise<number> {
   return report.summarize() ? 0 : 1;
 }
 
-/** No signal ends this process, because it must first end the jobs and uninstall gpumesh. */
+/** The first signal lets this process end the jobs and uninstall gpumesh. A second is for a driver that hangs. */
 function listenForInterrupts(): AbortSignal {
   const interrupted = new AbortController();
   // The terminal may be gone.
   for (const stream of [process.stdout, process.stderr]) stream.on("error", () => undefined);
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const)
     process.on(signal, () => {
-      console.error("Ending the jobs, and uninstalling gpumesh.");
+      // A closed terminal sends SIGHUP twice.
+      if (interrupted.signal.aborted && signal !== "SIGHUP") {
+        console.error(`gpumesh and its jobs may be left. To remove them: ${UNINSTALL}`);
+        process.exit(2);
+      }
+      console.error("Ending the jobs, and uninstalling gpumesh. Press Ctrl-C again to skip that.");
       interrupted.abort(new Error(`interrupted by ${signal}`));
     });
   return interrupted.signal;

@@ -20,7 +20,8 @@ export async function idleAndHung(node: GpuNode, check: Check): Promise<void> {
     const words = `${FAIL_IF_HUNG} -- python3 quiet.py ${QUIET_SECONDS}`;
     const { job, seen, isBusy, powerShare } = await runSilent(node, words);
     assert.equal(job.state, "succeeded", seen);
-    if (!isBusy || powerShare > 1 / 3) throw new Skip(`on this GPU it does not resemble a wait: ${seen}`);
+    const resemblesWait = isBusy && powerShare <= 1 / 3;
+    if (!resemblesWait) throw new Skip(`on this GPU it does not resemble a wait: ${seen}`);
     return seen;
   });
 
