@@ -31,6 +31,6 @@ export async function checkLeaderVersion(
   if (version.startsWith("0.9.") && isTooOldToRoll(mesh, await listPools()))
     throw new ApiError(
       "UNIMPLEMENTED",
-      `the upgrade of the mesh to ${version} is not finished, which this client needs. Until then, use the client of ${version}. To see the versions of the nodes: gpumesh node list`,
+      `the upgrade of the mesh to ${version} is not finished, which this client needs. Until then, use the client of ${version}. If gpumesh node list shows no older node, restart one daemon`,
     );
 }
