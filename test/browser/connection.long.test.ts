@@ -1,4 +1,5 @@
 // Needs: chromium
+// Covers: dashboard
 import { describe, expect, it, onTestFinished } from "vitest";
 import { expectLive, logIn, mesh, newContext, open, press, useOwnMesh } from "./own-mesh.ts";
 

@@ -1,4 +1,5 @@
 // Needs: chromium
+// Covers: dashboard
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
