@@ -1,5 +1,4 @@
 import type { Command as Verb } from "commander";
-import { findFrozenRelease, isFrozen } from "../../../migration/frozen.ts";
 import type { Command } from "../../../model/command.ts";
 import { note, present, type Bind } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
@@ -17,6 +16,7 @@ export function addReplayVerb(group: Verb, bind: Bind): void {
     .description("whether the scheduler decides again as in a recorded run of a mesh")
     .argument("<file>", "what gpumesh mesh record has written");
   bind(replay, async (cli, options, [file = ""]) => {
+    const { findFrozenRelease, isFrozen } = await import("../../../migration/frozen.ts");
     const { readRun } = await import("../../../scheduler/simulate/run/recorded-run.ts");
     const { replayRun } = await import("../../../scheduler/simulate/run/replay-run.ts");
     const run = await readInput(file, readRun);
