@@ -76,6 +76,10 @@ async function startBundle(...parts: readonly string[]) {
     stdio: ["ignore", "pipe", "inherit"],
   });
   const ended = Promise.all([text(run.stdout), once(run, "exit")]).then(([output]) => output);
+  onTestFinished(async () => {
+    run.kill("SIGTERM");
+    await ended;
+  });
   const expectNothingLeft = (): void => {
     expect(host.run("ls -A /opt /var/lib")).not.toContain("gpumesh");
     expect(host.run(LIST_PROCESSES)).toBe("");

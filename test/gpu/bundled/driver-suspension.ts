@@ -8,7 +8,7 @@ import { Skip } from "./report.ts";
 
 const DRIVER_MIN = 580;
 const CALLER = `exec '${process.execPath}' --no-warnings '${join(import.meta.dirname, "cuda-checkpoint.ts")}'`;
-const LAST_SUSPENSION_SECONDS_MAX = 30;
+const CALL_SECONDS_MAX = 30;
 
 /**
  * Brings suspended processes back, and says how long both directions took. The GPU must have their memory free: a
@@ -20,6 +20,8 @@ export type Resume = () => Promise<string>;
 export class DriverSuspension {
   readonly #node: GpuNode;
   readonly #restored = new Set<number>();
+  /** The callers that were told to resume their processes. */
+  readonly #resumers: Command[] = [];
 
   static async open(node: GpuNode): Promise<DriverSuspension> {
     const driver = await node.query("driver_version");
@@ -30,6 +32,8 @@ export class DriverSuspension {
   private constructor(node: GpuNode) {
     this.#node = node;
     node.beforeKill(async () => {
+      // The driver suspends no process that it is still restoring.
+      await waitBriefly(() => this.#resumers.every(({ isRunning }) => !isRunning));
       const alive = listProcesses().filter(({ pid }) => this.#restored.has(pid));
       await Promise.all(alive.map(({ pid }) => suspendForGood(pid)));
     });
@@ -47,6 +51,7 @@ export class DriverSuspension {
       // The processes of a stopped part are about to be killed.
       this.#node.throwIfStopped();
       for (const pid of pids) this.#restored.add(pid);
+      this.#resumers.push(caller);
       process.kill(caller.pid, "SIGUSR2");
       const [out, back] = requireSuccess(await caller.ended).split("\n");
       return `${out} s out, ${back} s back`;
@@ -57,7 +62,11 @@ export class DriverSuspension {
 /** Killing a restored process has hung a host, unless it was suspended first: github.com/NVIDIA/cuda-checkpoint/issues/53. */
 async function suspendForGood(pid: number): Promise<void> {
   const caller = new Command(`${CALLER} ${pid}`, "/", process.env);
-  for (let waited = 0; waited < LAST_SUSPENSION_SECONDS_MAX; waited += 1)
-    if (caller.stdout === "" && caller.isRunning) await sleep(1_000);
+  await waitBriefly(() => caller.stdout !== "" || !caller.isRunning);
   await caller.kill();
+}
+
+/** Gives up on a call of the driver that hangs. */
+async function waitBriefly(isDone: () => boolean): Promise<void> {
+  for (let seconds = 0; seconds < CALL_SECONDS_MAX && !isDone(); seconds += 1) await sleep(1_000);
 }

@@ -14,6 +14,7 @@ import { type Check, Report } from "./report.ts";
 
 const UNINSTALL = "sh /opt/gpumesh/current/install.sh uninstall --purge";
 const PART_MS_MAX = 180_000;
+const CLEAN_UP_MS = 60_000;
 const PARTS = new Map<string, (node: GpuNode, check: Check) => Promise<void>>([
   ["first-day", firstDay],
   ["isolation", isolation],
@@ -65,20 +66,27 @@ async function main(): Promise<number> {
   return report.summarize() ? 0 : 1;
 }
 
-/** The first signal lets this process end the jobs and uninstall gpumesh. A second is for a driver that hangs. */
+/** A signal lets this process end the jobs and uninstall gpumesh. A later Ctrl-C is for a driver that hangs. */
 function listenForInterrupts(): AbortSignal {
   const interrupted = new AbortController();
   // The terminal may be gone.
   for (const stream of [process.stdout, process.stderr]) stream.on("error", () => undefined);
+  const giveUp = (): never => {
+    console.error(
+      `The clean-up is not finished. Reboot to end what is left on the GPU, then run: ${UNINSTALL}`,
+    );
+    process.exit(2);
+  };
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const)
     process.on(signal, () => {
-      // A closed terminal sends SIGHUP twice.
-      if (interrupted.signal.aborted && signal !== "SIGHUP") {
-        console.error(`gpumesh and its jobs may be left. To remove them: ${UNINSTALL}`);
-        process.exit(2);
-      }
-      console.error("Ending the jobs, and uninstalling gpumesh. Press Ctrl-C again to skip that.");
+      // timeout(1) and a closed terminal send several signals at once.
+      if (interrupted.signal.aborted) return;
+      console.error("Ending the jobs, and uninstalling gpumesh.");
       interrupted.abort(new Error(`interrupted by ${signal}`));
+      setTimeout(() => {
+        console.error("The clean-up takes long. Press Ctrl-C to give it up.");
+        process.on("SIGINT", giveUp);
+      }, CLEAN_UP_MS).unref();
     });
   return interrupted.signal;
 }

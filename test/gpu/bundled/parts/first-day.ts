@@ -29,8 +29,8 @@ export async function firstDay(node: GpuNode, check: Check): Promise<void> {
   await check("pool test --full passes", () => node.does("gpumesh pool test default --full"));
 
   const asContributor = `export GPUMESH_CONTEXT='${node.folder}/tester';`;
-  // No line that the report may get has the token.
-  await node.ask("gpumesh user create tester --role contributor >../invitation");
+  // The token stays out of the lines, which the report gets if they fail.
+  await node.ask("umask 077; gpumesh user create tester --role contributor >../invitation");
   await node.ask(`${asContributor} gpumesh login "$(grep -om 1 'gpumesh1/[^ ]*' ../invitation)"`);
   await checkFirstJobs(node, check, "root", "");
   await checkFirstJobs(node, check, "a contributor", asContributor);
