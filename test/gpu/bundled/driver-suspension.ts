@@ -20,8 +20,8 @@ export type Resume = () => Promise<string>;
 export class DriverSuspension {
   readonly #node: GpuNode;
   readonly #restored = new Set<number>();
-  /** The callers that were told to resume their processes. */
-  readonly #resumers: Command[] = [];
+  /** For each suspension and resume, whether the driver has finished it. */
+  readonly #calls: (() => boolean)[] = [];
 
   static async open(node: GpuNode): Promise<DriverSuspension> {
     const driver = await node.query("driver_version");
@@ -32,8 +32,8 @@ export class DriverSuspension {
   private constructor(node: GpuNode) {
     this.#node = node;
     node.beforeKill(async () => {
-      // The driver suspends no process that it is still restoring.
-      await waitBriefly(() => this.#resumers.every(({ isRunning }) => !isRunning));
+      // The driver suspends no process for which it is still in another call.
+      await waitBriefly(() => this.#calls.every((isDone) => isDone()));
       const alive = listProcesses().filter(({ pid }) => this.#restored.has(pid));
       await Promise.all(alive.map(({ pid }) => suspendForGood(pid)));
     });
@@ -42,7 +42,9 @@ export class DriverSuspension {
   async suspend(pids: readonly number[]): Promise<Resume> {
     assert.ok(pids.length > 0, "the program has no process on the GPU");
     const caller = this.#node.start(`${CALLER} ${pids.join(" ")}`);
-    await this.#node.until(() => caller.stdout !== "" || !caller.isRunning);
+    const isSuspended = (): boolean => caller.stdout !== "" || !caller.isRunning;
+    this.#calls.push(isSuspended);
+    await this.#node.until(isSuspended);
     if (!caller.isRunning) requireSuccess(await caller.ended);
     for (const pid of pids) this.#restored.delete(pid);
     const left = (await this.#node.queryProcesses()).filter((pid) => pids.includes(pid));
@@ -51,7 +53,7 @@ export class DriverSuspension {
       // The processes of a stopped part are about to be killed.
       this.#node.throwIfStopped();
       for (const pid of pids) this.#restored.add(pid);
-      this.#resumers.push(caller);
+      this.#calls.push(() => !caller.isRunning);
       process.kill(caller.pid, "SIGUSR2");
       const [out, back] = requireSuccess(await caller.ended).split("\n");
       return `${out} s out, ${back} s back`;
@@ -63,6 +65,7 @@ export class DriverSuspension {
 async function suspendForGood(pid: number): Promise<void> {
   const caller = new Command(`${CALLER} ${pid}`, "/", process.env);
   await waitBriefly(() => caller.stdout !== "" || !caller.isRunning);
+  if (caller.stdout === "") console.error(`process ${pid} is killed without a last suspension`);
   await caller.kill();
 }
 

@@ -85,7 +85,7 @@ function listenForInterrupts(): AbortSignal {
       interrupted.abort(new Error(`interrupted by ${signal}`));
       setTimeout(() => {
         console.error("The clean-up takes long. Press Ctrl-C to give it up.");
-        process.on("SIGINT", giveUp);
+        process.on("SIGINT", giveUp).on("SIGTERM", giveUp);
       }, CLEAN_UP_MS).unref();
     });
   return interrupted.signal;
