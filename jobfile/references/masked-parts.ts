@@ -15,7 +15,8 @@ type Pair = readonly [name: string, value: string];
 export function listMaskedParts(fromShell: readonly Pair[], secrets: readonly Pair[]): readonly Pair[] {
   const isMasked = ([name, value]: Pair): boolean =>
     secrets.some(
-      ([other, text]) => text === value && (looksLikeCredential(other) || !looksLikeCredential(name)),
+      ([other, text]) =>
+        text === value && (looksLikeCredential(other, text) || !looksLikeCredential(name, value)),
     );
   return fromShell
     .filter((pair) => Buffer.byteLength(pair[1]) >= MASKED_BYTES_MIN && !isMasked(pair))

@@ -81,7 +81,7 @@ function rewrite(written: Entries, surroundings: Surroundings): ResolvedJob {
   const properties = changeTexts(others, [], (text, kind, path, name) => {
     const source = toSource(text, { kind, path, isShown: true, ...(name !== undefined && { name }) });
     const value = resolver.resolve(source);
-    checkShown(source, value);
+    checkShown(source, value, surroundings);
     return value.isChanged || (kind === "image" && hasReference(source, value))
       ? writer.write(value, source)
       : text;
@@ -217,7 +217,7 @@ function withParameterVariables(parts: Template): Template {
 }
 
 /** Everybody who sees the job sees its paths, its image and its alternatives. */
-function checkShown(source: Source, value: Value): void {
+function checkShown(source: Source, value: Value, { shell }: Surroundings): void {
   const left = value.parts.find((part) => typeof part !== "string");
   if (source.kind === "image" && left !== undefined)
     throw new Unresolved(
@@ -226,7 +226,9 @@ function checkShown(source: Source, value: Value): void {
       `a variable of your shell that the job does not set, or one with a fixed value, as from --env ${left.name}=VALUE`,
     );
   if (!value.isHidden) return;
-  const credential = listNames(source.template ?? []).find(looksLikeCredential);
+  const credential = listNames(source.template ?? []).find((name) =>
+    looksLikeCredential(name, shell?.(name)),
+  );
   if (source.kind === "variable" || credential !== undefined)
     throw new Unresolved(
       source,

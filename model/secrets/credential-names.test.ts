@@ -14,3 +14,17 @@ test("counts, paths, switches, parameters and a model's tokens do not", () => {
     NUM_PASS FORWARD_PASS SECOND_PASS LOW_PASS PASS FORMAT_STRING`;
   expect(names.split(/\s+/).filter(looksLikeCredential)).toEqual([]);
 });
+
+test("the keys of an API are credentials, however short their values are", () => {
+  const names = `API_KEY ACCESS_KEY SECRET_KEY WANDB_API_KEY AWS_SECRET_ACCESS_KEY apiKey OPENAI_APIKEY OPENAI_API_KEY_2
+    SECRET_KEY_BASE MINIO_ACCESS_KEY HF_TOKEN DB_PASSWORD`;
+  expect(names.split(/\s+/).filter((name) => !looksLikeCredential(name, "abc"))).toEqual([]);
+});
+
+test("any other name that ends in KEY needs a value of 16 bytes", () => {
+  for (const name of ["KEY", "MODEL_KEY", "KAGGLE_KEY", "AZURE_KEY_2"]) {
+    expect(looksLikeCredential(name, "x".repeat(16))).toBe(true);
+    expect(looksLikeCredential(name, "ä".repeat(8))).toBe(true);
+    expect(looksLikeCredential(name, "x".repeat(15))).toBe(false);
+  }
+});

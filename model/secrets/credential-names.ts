@@ -1,8 +1,11 @@
 /**
  * Whether a variable's name says that its value is a credential. The last word of a name says what its value is:
  * `HF_TOKEN` is a token, while `TOKEN_FILE` is a file and `MAX_TOKENS` a number.
+ *
+ * @param value tells a key from `MODEL_KEY=llama-3-8b`; without it, such a name counts
  */
-export function looksLikeCredential(name: string): boolean {
+export function looksLikeCredential(name: string, value?: string): boolean {
+  const mayBeKey = value === undefined || new TextEncoder().encode(value).length >= KEY_BYTES_MIN;
   const words = name
     .replace(/([a-z])([A-Z])/g, "$1_$2")
     .toUpperCase()
@@ -13,18 +16,22 @@ export function looksLikeCredential(name: string): boolean {
   return words.some((word, index) => {
     const before = words[index - 1] ?? "";
     const isCredential =
-      word === "KEY" ? !NOT_BEFORE_KEY.has(before) : CREDENTIAL.test(word) || PAIR.test(`${before}_${word}`);
+      CREDENTIAL.test(word) ||
+      PAIR.test(`${before}_${word}`) ||
+      (word === "KEY" && mayBeKey && !NOT_BEFORE_KEY.has(before));
     if (!isCredential || (word === "TOKEN" && NOT_BEFORE_TOKEN.has(before))) return false;
     return words.slice(index + 1).every((after) => QUALIFIERS.has(after));
   });
 }
+
+const KEY_BYTES_MIN = 16;
 
 const CREDENTIAL =
   /^(?:TOKEN|SECRET|[A-Z]*PASSWORD|PASSWD|PASSPHRASE|PAT|SAS|CREDENTIALS?|(?:API|ACCESS|SECRET|AUTH)(?:KEY|TOKEN))$/;
 
 /** Words that mean a credential only after certain others: `FORWARD_PASS` is none. */
 const PAIR =
-  /^(?:(?:DB|DATABASE|[A-Z]*SQL|PG|POSTGRES|MONGO|REDIS|SMTP|E?MAIL|S?FTP|SSH|PROXY|REGISTRY|ADMIN|ROOT|USER)_PASS|CONN(?:ECTION)?_STR(?:ING)?)$/;
+  /^(?:(?:DB|DATABASE|[A-Z]*SQL|PG|POSTGRES|MONGO|REDIS|SMTP|E?MAIL|S?FTP|SSH|PROXY|REGISTRY|ADMIN|ROOT|USER)_PASS|(?:API|ACCESS|SECRET)_KEY|CONN(?:ECTION)?_STR(?:ING)?)$/;
 
 const wordSet = (words: string): ReadonlySet<string> => new Set(words.split(" "));
 

@@ -13,7 +13,7 @@ type Variables = Pick<JobSpec, "environment" | "secrets">;
 
 /** An empty value only switches a credential off. */
 export function isCredential({ name, value }: NamedValue): boolean {
-  return value !== "" && looksLikeCredential(name);
+  return value !== "" && looksLikeCredential(name, value);
 }
 
 /** The names of the plain and the hidden variables. */

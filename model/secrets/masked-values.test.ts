@@ -53,3 +53,11 @@ it("the text between the references of a secret is masked", () => {
     "/more",
   ]);
 });
+
+it("a short value of a name that ends in KEY withholds no file, also where a stored job has it as a secret", () => {
+  const long = "0123456789abcdef";
+  expect(list({ MODEL_KEY: "llama-3-8b", KAGGLE_KEY: long })).toEqual({
+    credentials: [long, "stored", "plain key"],
+    others: ["llama-3-8b"],
+  });
+});

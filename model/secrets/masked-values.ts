@@ -33,7 +33,9 @@ const PASSWORD_IN_URL = /:\/\/[^\s/:@]*:([^\s/@]+)@/g;
  */
 export function listMaskedValues(spec: Spec, valuesOf: (secret: Secret) => readonly string[]): MaskedValues {
   const secrets = listAllSecrets(spec);
-  const rest = secrets.filter((secret) => !isCredential(secret));
+  const { credentials = [], rest = [] } = Object.groupBy(secrets, (secret) =>
+    isCredential(secret, valuesOf(secret)) ? "credentials" : "rest",
+  );
   const textsOf = (secret: Secret): readonly string[] =>
     secret.expand ? valuesOf(secret).flatMap(withFixedParts) : valuesOf(secret);
   const given = new Set(
@@ -48,9 +50,9 @@ export function listMaskedValues(spec: Spec, valuesOf: (secret: Secret) => reado
     : rest;
   return {
     credentials: [
-      ...secrets.filter(isCredential).flatMap(textsOf),
+      ...credentials.flatMap(textsOf),
       ...listAllVariables(spec)
-        .filter(isCredential)
+        .filter(isPlainCredential)
         .flatMap(({ value, literal }) => (literal ? [value] : withFixedParts(value))),
       ...rest
         .flatMap(valuesOf)
@@ -84,7 +86,7 @@ function withFixedParts(text: string): readonly string[] {
 
 /** Whether the job may have such values. */
 export function mayHaveMaskedValues(spec: Spec): boolean {
-  return listAllSecrets(spec).length > 0 || listAllVariables(spec).some(isCredential);
+  return listAllSecrets(spec).length > 0 || listAllVariables(spec).some(isPlainCredential);
 }
 
 function listAllVariables({ environment, sidecars }: Spec): readonly NamedValue[] {
@@ -97,8 +99,12 @@ function isBatchScript({ secrets = [] }: Pick<JobSpec, "secrets">): boolean {
   return secrets.some(({ name }) => name === "SBATCH_SCRIPT_0");
 }
 
-function isCredential(variable: Secret | NamedValue): boolean {
+function isPlainCredential(variable: NamedValue): boolean {
+  return isCredential(variable, [variable.value]);
+}
+
+function isCredential(variable: Secret | NamedValue, values: readonly string[]): boolean {
   const { name } = variable;
   if ("kept" in variable || name === REGISTRY_PASSWORD || isVolumeSecret(name)) return true;
-  return looksLikeCredential(withoutMaskedPrefix(name));
+  return values.some((value) => looksLikeCredential(withoutMaskedPrefix(name), value));
 }

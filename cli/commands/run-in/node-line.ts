@@ -61,7 +61,7 @@ function formatExport({ name, value }: NamedValue): string {
   if (!/^[A-Za-z_]\w*$/.test(name))
     throw new CliError(`--env ${JSON.stringify(name)}: give a name of letters, digits and _`, EXIT.usage);
   // The audit trail has the command line.
-  if (value !== "" && looksLikeCredential(name))
+  if (value !== "" && looksLikeCredential(name, value))
     throw new CliError(
       `--env ${name}: run --in takes no secrets; give it to the shell: gpumesh shell -d --secret ${shellWord(name)}`,
       EXIT.usage,

@@ -35,7 +35,8 @@ const SECRET_NAMES = new Set(["adminUserPassword", "accountKey", "password", "in
 export function withoutSecrets(value: unknown, isInSecrets = false): unknown {
   if (Array.isArray(value)) return value.map((one) => withoutSecrets(one, isInSecrets));
   if (typeof value !== "object" || value === null) return value;
-  const isHidden = isInSecrets || ("name" in value && looksLikeCredential(String(value.name)));
+  const text = "value" in value ? String(value.value) : undefined;
+  const isHidden = isInSecrets || ("name" in value && looksLikeCredential(String(value.name), text));
   const kept = Object.entries(value).filter(
     ([name]) => !SECRET_NAMES.has(name) && !(isHidden && name === "value"),
   );
