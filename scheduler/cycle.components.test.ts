@@ -175,7 +175,7 @@ describe("preemption", () => {
     });
     const spec = testComponents(
       { driver: { ...gpus(0), pool: CPUS }, workers: server(8, { pool: GPUS }) },
-      { savesOnNotice: true },
+      { savesOnNotice: true, workingDirectory: "/nfs/run" },
     );
     const jobs = [mesh.launch(spec), mesh.launch(spec)];
     mesh.launch({ ...gpus(8), pool: GPUS }, "bob");

@@ -52,21 +52,24 @@ describe.each(["fairShare", "longJob"] as const)("the rule %s", (rule) => {
     expect(reason()).toMatch(/; 2m\w* of work was not saved$/);
   });
 
-  it.each([ON_SHARED_STORAGE, {}])("stops a job without snapshots only right at a mark: %j", (spec) => {
-    const { pool, victim, note } = contest(rule, spec);
-    const mark = () => pool.must(pool.report(victim, "dev1", { kind: "saved", at: pool.now }));
-    mark();
-    pool.after(1);
-    mark();
-    note({ change: { kind: "passed", attempt: 1, markedAt: pool.job(victim).mark?.at, why: "x changed" } });
-    pool.after(0);
-    expect(pool.stops).toEqual([]);
-    mark();
-    pool.after(0, "stay");
-    expect(pool.job(victim).state).toMatchObject({ kind: "terminating", graceMs: 0 });
-    pool.stop(victim);
-    expect(mayBackfill(pool.state, pool.job(victim), pool.now)).toBe(false);
-  });
+  it.each([ON_SHARED_STORAGE, { workingDirectory: "/nfs/run" }])(
+    "stops a job without snapshots only right at a mark: %j",
+    (spec) => {
+      const { pool, victim, note } = contest(rule, spec);
+      const mark = () => pool.must(pool.report(victim, "dev1", { kind: "saved", at: pool.now }));
+      mark();
+      pool.after(1);
+      mark();
+      note({ change: { kind: "passed", attempt: 1, markedAt: pool.job(victim).mark?.at, why: "x changed" } });
+      pool.after(0);
+      expect(pool.stops).toEqual([]);
+      mark();
+      pool.after(0, "stay");
+      expect(pool.job(victim).state).toMatchObject({ kind: "terminating", graceMs: 0 });
+      pool.stop(victim);
+      expect(mayBackfill(pool.state, pool.job(victim), pool.now)).toBe(false);
+    },
+  );
 
   it("spares a job until it has read its restored checkpoint", () => {
     const { pool, note } = contest(rule, ON_NOTICE);

@@ -19,6 +19,7 @@ function contest(spec = {}, waiting = {}, minRunSeconds = 0) {
 }
 
 const shell = { kind: "customToolkit", commandLine: `${DETACHED_SHELL_START}idle=0` };
+const IN_PLACE = { checkpoint: undefined, workingDirectory: "/nfs/run" };
 const PREEMPTED = {
   attempt: 1,
   at: 0,
@@ -87,7 +88,7 @@ describe("a job is not preempted", () => {
   });
 
   it("on shared storage with less stated loss than the time since its named file", () => {
-    const { pool, victim } = contest({ checkpoint: undefined, savesOnNotice: undefined });
+    const { pool, victim } = contest({ ...IN_PLACE, savesOnNotice: undefined });
     pool.skip(120_000);
     const unsavedFrom = pool.now - 9_000;
     pool.must(pool.report(victim, "dev1", { kind: "saved", at: pool.now - 2_000, unsavedFrom }));
@@ -102,7 +103,7 @@ describe("a job is not preempted", () => {
     ["terminated", /it declared no save in its last 2m\w*$/, true],
     ["failed", /it declared no save in its last 2m\w*$/, true],
   ] as const)("again, if it has no directory and has missed its save: %s", (savers, loss, isSpared) => {
-    const { pool, victim } = contest({ checkpoint: undefined });
+    const { pool, victim } = contest(IN_PLACE);
     pool.after(2, "stay");
     pool.must(pool.report(victim, "dev1", { kind: "stopped", exits: [testExit(0, "stopped")], savers }));
     expect(pool.job(victim).state).toMatchObject({ because: expect.stringMatching(loss) });

@@ -1,4 +1,10 @@
-import { findMarking, isDeclared, lastDeclaredAt, takesSnapshots } from "../model/job/declared-saves.ts";
+import {
+  dropsSaves,
+  findMarking,
+  isDeclared,
+  lastDeclaredAt,
+  takesSnapshots,
+} from "../model/job/declared-saves.ts";
 import type { ReturnReservation } from "../model/job/job-reservation.ts";
 import { activeAttempt, type JobRecord, type Outcome, type ReservedPart } from "../model/job/job.ts";
 import { isReturning } from "../model/job/short-job.ts";
@@ -85,6 +91,7 @@ function describeLoss(job: JobRecord, preempted: Stop): string {
   const { spec, steps, attempts, ignoresCheckpoint } = job;
   const { lostMs } = preempted;
   if (ignoresCheckpoint) return "its work is lost unless the program reads its checkpoint this time";
+  if (dropsSaves(job)) return describeDroppedSaves(job, preempted);
   // Only a read of a restored snapshot is seen, and the loss corrected without one.
   const condition = takesSnapshots(spec) ? "" : ", if the program loads its save";
   if (lostMs === 0) return `no work was lost${condition}`;
@@ -99,6 +106,15 @@ function describeLoss(job: JobRecord, preempted: Stop): string {
   const event = newest.snapshot === undefined ? "write in" : "snapshot of";
   const folder = spec.checkpoint?.path === "." ? "its working directory" : spec.checkpoint?.path;
   return `it resumes from the last ${event} ${folder}, at ${formatInstant(newest.at)}, which may hold all its work; the loss is unknown, because ${undeclared} (to declare one, touch $GPUMESH_CHECKPOINT_MARK after it)`;
+}
+
+function describeDroppedSaves({ spec, state }: JobRecord, { at }: Stop): string {
+  const startedAt = (state.kind === "terminating" ? state.startedAt : null) ?? at;
+  const cause =
+    spec.checkpoint === undefined
+      ? "it has no checkpoint directory"
+      : `it has saved nothing in ${spec.checkpoint.path}`;
+  return `all ${span(at - startedAt)} of its work was lost unless it saves on other storage, because ${cause} (name the folder of its saves with --checkpoint)`;
 }
 
 /** The reservation to which a job moves for consolidation, or returns after a test, while it leaves its nodes. */

@@ -2,6 +2,7 @@ import {
   AT_MARK_MS,
   UNSAVED_DURING_WAIT_MS_MAX,
   UNSAVED_MS_MAX,
+  dropsSaves,
   lastDeclaredAt,
   saysItResumes,
   stopsOnlyAtMark,
@@ -47,10 +48,24 @@ export const UNSAVED_IN_A_ROW_MAX = 3;
 type View = Pick<StateView, "mesh">;
 
 /**
- * Why the rule does not let `job` preempt `victim` at `now` (Unix ms); null if it does. The scheduler, `apply` and
- * `job why` all ask here. A protection that ends by itself is named only if there is no other.
+ * Why the rule does not let `job` preempt `victim` at `now` (Unix ms); null if it does. The scheduler and `job why` ask here.
+ * A protection that ends by itself is named only if there is no other.
  */
 export function whyProtected(
+  view: View,
+  victim: JobRecord,
+  job: JobRecord,
+  rule: PreemptionRule,
+  now: number,
+): Protection | null {
+  const protection = whyPreemptionRefused(view, victim, job, rule, now);
+  const isForGood = protection !== null && protection.until === undefined;
+  const why = isForGood || rule === "priority" || rule === "backfill" ? null : whySavesDropped(victim);
+  return why === null ? protection : { why };
+}
+
+/** The part of `whyProtected` that `apply` checks. It is the same in every release. */
+export function whyPreemptionRefused(
   view: View,
   victim: JobRecord,
   job: JobRecord,
@@ -77,7 +92,7 @@ function whyNotForEqual(
   rule: PreemptionRule,
   now: number,
 ): Protection | null {
-  const never = whyNeverPreempted(victim, now);
+  const never = whyAlwaysRefused(victim, now);
   if (never !== null) return { why: never };
   if (rule === "longJob" && (ownerOf(victim) !== ownerOf(job) || !letsSmallerGo(view, victim)))
     return { why: "does not go behind it" };
@@ -107,10 +122,15 @@ export function backfillsFor(job: JobRecord, waiting: JobRecord): boolean {
  * it from the job that has the reservation.
  */
 export function mayBackfill(view: View, job: JobRecord, now: number, freeAt = Infinity): boolean {
+  return !dropsSaves(job) && isBackfillAccepted(view, job, now, freeAt);
+}
+
+/** The part of `mayBackfill` that `apply` checks. It is the same in every release. */
+export function isBackfillAccepted(view: View, job: JobRecord, now: number, freeAt = Infinity): boolean {
   return (
     fairPreemptionOf(view.mesh, job.spec.pool) !== undefined &&
-    isResumable(job) &&
-    whyNeverPreempted(job, now) === null &&
+    !stopsOnlyAtMark(job.spec) &&
+    whyAlwaysRefused(job, now) === null &&
     (job.preempted?.unsavedInARow ?? 0) < UNSAVED_IN_A_ROW_MAX &&
     now + minRunMs(job, 0) <= freeAt
   );
@@ -118,7 +138,8 @@ export function mayBackfill(view: View, job: JobRecord, now: number, freeAt = In
 
 /** Whether the job can be stopped at any moment, as it must be on reserved GPUs. */
 export function isResumable(job: JobRecord): boolean {
-  return saysItResumes(job) && !stopsOnlyAtMark(job.spec) && whyNotRestarted(job.spec) === null;
+  const keepsSaves = saysItResumes(job) && !dropsSaves(job);
+  return keepsSaves && !stopsOnlyAtMark(job.spec) && whyNotRestarted(job.spec) === null;
 }
 
 /** Whether the job has nodes, and a rule other than priority may ever preempt it. */
@@ -137,6 +158,17 @@ export function whyNotRestarted(spec: JobSpec): string | null {
 
 /** Why the job might not resume, or must not be disturbed. */
 export function whyNeverPreempted(job: JobRecord, now: number): string | null {
+  return whyAlwaysRefused(job, now) ?? whySavesDropped(job);
+}
+
+function whySavesDropped(job: JobRecord): string | null {
+  if (!dropsSaves(job)) return null;
+  return job.spec.checkpoint === undefined
+    ? "would restart without its saves, because it has no --checkpoint"
+    : "has saved nothing in its checkpoint directory";
+}
+
+function whyAlwaysRefused(job: JobRecord, now: number): string | null {
   const why = whyExempt(job);
   if (why !== null) return why;
   const { spec } = job;

@@ -55,6 +55,31 @@ it("the timeline says why an attempt was moved, also after its job has ended", (
   ]);
 });
 
+it.each([
+  ["in place", { workingDirectory: "/home/ada" }, 0],
+  ["in a folder of its own", {}, 10],
+])(
+  "a job that marks %s, without a checkpoint directory, shows what a preemption has cost",
+  (_, spec, minutes) => {
+    const pool = new FairPool(1);
+    const job = pool.runOn("dev1", "ada", 8, spec);
+    pool.skip(600_000);
+    pool.must(pool.report(job, "dev1", { kind: "saved", at: pool.now }));
+    const urgent = pool.ask("bob", 8, { priority: "high" });
+    pool.after(0);
+    const lostMinutes = () => {
+      const { lostMs, goodput } = presentJob(pool.state, pool.job(job), pool.now);
+      return [lostMs, goodput?.repeatedMs].map((ms) => Math.round(Number(ms) / 60_000));
+    };
+    expect(lostMinutes()).toEqual([minutes, minutes]);
+    pool.finish(urgent);
+    pool.after(0);
+    pool.after(30);
+    pool.finish(job);
+    expect(lostMinutes()).toEqual([minutes, minutes]);
+  },
+);
+
 /** Two jobs of ada fill the pool, and one of bob waits. */
 function contend(spec: Parameters<FairPool["ask"]>[2] = ON_NOTICE, pool = new FairPool(1)) {
   const victim = pool.runOn("dev1", "ada", 4, spec);

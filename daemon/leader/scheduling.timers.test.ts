@@ -89,7 +89,7 @@ describe("scheduling", () => {
 
   it("preempts no other victim for a job while a stop at a mark is under way for it", async () => {
     const pool = new FairPool(1, 0);
-    const marking = pool.runOn("dev1", "ada", 4);
+    const marking = pool.runOn("dev1", "ada", 4, { workingDirectory: "/nfs/run" });
     const snapshotted = pool.runOn("dev1", "ada", 4, ON_TIMER);
     pool.ask("bob", 4);
     pool.skip(60 * MINUTE_MS);

@@ -4,6 +4,7 @@
  * A guess may choose the moment of a snapshot, and rank the victims of priority. It never stops a job, nor counts as saved work.
  */
 import { isMarked, type CheckpointRecord, type Marking } from "./checkpoint.ts";
+import { findFolderInPlace } from "./in-place.ts";
 import type { JobRecord, JobSpec } from "./job.ts";
 import { locatePath } from "./locate-path.ts";
 import { declaresSaveOnNotice } from "./saves-on-notice.ts";
@@ -56,6 +57,16 @@ export function saysItResumes({ spec, steps, mark }: JobRecord): boolean {
   const isOwnWord = (step: CheckpointRecord): boolean =>
     step.attempt > 0 && isDeclared(step) && step.declaredBy !== "success";
   return steps?.some(isOwnWord) === true || findMarking(steps) !== undefined;
+}
+
+/**
+ * Whether the job has said that it resumes, but its next attempt may lack that save: it begins in a new working directory, and
+ * gets only a checkpoint directory back. Nobody sees whether the program saves elsewhere.
+ */
+export function dropsSaves(job: JobRecord): boolean {
+  const { spec, steps } = job;
+  if (spec.checkpoint === undefined) return saysItResumes(job) && findFolderInPlace(spec) === null;
+  return steps?.findLast(isDeclared)?.isOnlyBeside === true;
 }
 
 /** Whether the job file promises a save at SIGTERM, or the mark file. */

@@ -1,5 +1,5 @@
 import type { JobId, NodeId } from "../../model/ids.ts";
-import { saysItResumes } from "../../model/job/declared-saves.ts";
+import { dropsSaves, saysItResumes } from "../../model/job/declared-saves.ts";
 import { isDeferred } from "../../model/job/job-change.ts";
 import type { JobRecord, JobSpec } from "../../model/job/job.ts";
 import { forbidsRequeue } from "../../model/job/no-requeue.ts";
@@ -113,6 +113,6 @@ function describeCause(
 
 function describeFate(job: JobRecord): string {
   if (forbidsRequeue(job.spec)) return "is stopped for good (requeue: false)";
-  const mayResume = job.spec.checkpoint !== undefined || saysItResumes(job);
+  const mayResume = (job.spec.checkpoint !== undefined || saysItResumes(job)) && !dropsSaves(job);
   return mayResume ? "is requeued" : "is requeued without a checkpoint";
 }

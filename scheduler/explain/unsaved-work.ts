@@ -1,5 +1,5 @@
 import type { JobId } from "../../model/ids.ts";
-import { lastDeclaredAt, takesSnapshots } from "../../model/job/declared-saves.ts";
+import { dropsSaves, lastDeclaredAt, takesSnapshots } from "../../model/job/declared-saves.ts";
 import { isLive, type JobSummary } from "../../model/job/job.ts";
 import { declaresSaveOnNotice } from "../../model/job/saves-on-notice.ts";
 import { span } from "../../model/text/span.ts";
@@ -22,12 +22,14 @@ export function describeUnsavedWork(jobs: readonly JobSummary[], now: number): s
   const running = jobs.filter(isLive).flatMap((job) => {
     const { spec, state } = job;
     if (state.kind !== "running") return [];
-    const declaredAt = lastDeclaredAt(job);
+    const isDropped = dropsSaves(job);
+    const declaredAt = isDropped ? undefined : lastDeclaredAt(job);
     return {
       spec,
       unsavedMs: Math.max(0, now - (declaredAt ?? state.startedAt)),
-      guessedAt: declaredAt === undefined ? state.savedAt : undefined,
-      hasCheckpoint: (declaredAt ?? state.attempt.from) !== undefined,
+      savesOnNotice: !isDropped && declaresSaveOnNotice(spec),
+      guessedAt: declaredAt === undefined && !isDropped ? state.savedAt : undefined,
+      hasCheckpoint: !isDropped && (declaredAt ?? state.attempt.from) !== undefined,
     };
   });
   const [first, second] = running;
@@ -36,7 +38,7 @@ export function describeUnsavedWork(jobs: readonly JobSummary[], now: number): s
   const mayBeLess = running.some(({ guessedAt }) => guessedAt !== undefined);
   const work = `${mayBeLess ? "up to " : ""}${span(totalMs)} of unsaved work`;
   if (second !== undefined) return `${work} in ${running.length} jobs`;
-  if (declaresSaveOnNotice(first.spec)) return `${work}, saves on SIGTERM`;
+  if (first.savesOnNotice) return `${work}, saves on SIGTERM`;
   if (first.guessedAt !== undefined)
     return `${work}, last ${takesSnapshots(first.spec) ? "snapshot" : "write"} ${span(now - first.guessedAt)} ago`;
   return first.hasCheckpoint ? work : `${work}, no checkpoint`;

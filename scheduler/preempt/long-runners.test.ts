@@ -25,11 +25,15 @@ function finish(on: TestCluster, job: JobId): void {
   on.stop(job);
 }
 
-/** A node with 4 GPUs, which one job of alice fills. */
+/** A node with 4 GPUs, which one job of alice fills. It runs in place. */
 function filledBy(spec: Partial<JobSpec>): { readonly on: TestCluster; readonly long: JobId } {
   const on = new TestCluster();
   on.register("dev1", { gpus: 4 });
-  const long = on.submit({ name: "long", ...sized(4), ...spec }, undefined, "alice");
+  const long = on.submit(
+    { name: "long", workingDirectory: "/nfs/run", ...sized(4), ...spec },
+    undefined,
+    "alice",
+  );
   settle(on);
   return { on, long };
 }

@@ -1,4 +1,4 @@
-import { mayBackfill } from "../protection.ts";
+import { isBackfillAccepted } from "../protection.ts";
 import { specBy } from "../../model/job/alternatives.ts";
 import type { ApplyResult, PlaceGang, PlannedPart } from "../../model/command.ts";
 import type { NodeId } from "../../model/ids.ts";
@@ -59,7 +59,7 @@ export function placeGang(state: State, command: PlaceGang, index: number): Appl
   if (isHeldBack(state, job)) return stale(`job ${job.id} waits for others of its array to end`);
   const backoffEnds = backoffUntil(job, command.at);
   if (backoffEnds !== null) return stale(`job ${job.id} is in back-off until ${formatInstant(backoffEnds)}`);
-  if (command.backfills !== undefined && !mayBackfill(state, job, command.at))
+  if (command.backfills !== undefined && !isBackfillAccepted(state, job, command.at))
     return stale(`job ${job.id} may not run on reserved GPUs`);
   const next = nextAttempt(state, job);
   if (command.attempt !== next) {

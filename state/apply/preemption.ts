@@ -12,7 +12,7 @@ import {
 import { fairPreemptionOf } from "../../model/pool/pool-rules.ts";
 import { isHeldBack } from "../array-limit.ts";
 import { settle, terminating, type ActiveState } from "../finish.ts";
-import { whyProtected } from "../protection.ts";
+import { whyPreemptionRefused } from "../protection.ts";
 import { APPLIED, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
@@ -52,7 +52,7 @@ export function preempt(state: State, command: Preempt): ApplyResult {
     if (victim === undefined || !isActive || current.attempt.number !== asked.attempt)
       return stale(`attempt ${asked.attempt} of job ${asked.job} is over`);
     const rule = asked.rule ?? "priority";
-    if (whyProtected(state, victim, rule === "longJob" ? job : chosen, rule, at) !== null)
+    if (whyPreemptionRefused(state, victim, rule === "longJob" ? job : chosen, rule, at) !== null)
       return stale(`job ${victim.id} may not be preempted by job ${job.id}`);
     victims.push({ job: victim, current, rule, asked });
   }

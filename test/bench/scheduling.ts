@@ -161,7 +161,8 @@ class Cluster {
     for (const spec of specs) {
       const requestId = `request-${++this.#jobs}`;
       const submittedBy = setting.isTeam ? `user${this.#jobs % 11}` : "alice";
-      const saving = setting.isTeam && this.#jobs % 3 > 0 && { savesOnNotice: true as const };
+      const saving = setting.isTeam &&
+        this.#jobs % 3 > 0 && { savesOnNotice: true as const, workingDirectory: "/nfs/run" };
       this.#apply({
         kind: "submitJob",
         at: NOW,

@@ -25,6 +25,7 @@ import { declaresSaveOnNotice } from "../../../model/job/saves-on-notice.ts";
 import { serverAddress, serverPort } from "../../../model/job/server.ts";
 import { tasksOfPart } from "../../../model/job/ranks.ts";
 import { checkpointStatus, type CheckpointStatus } from "../../../scheduler/explain/checkpoint-status.ts";
+import { withDroppedWork } from "../../../scheduler/explain/dropped-work.ts";
 import { pastOf } from "../../../scheduler/explain/evictions.ts";
 import { describeExport } from "../../../scheduler/explain/export-status.ts";
 import { announceTurn } from "../../../scheduler/explain/fair-preemption.ts";
@@ -66,7 +67,7 @@ export function presentSpec(stored: JobSpec): Pick<Job, "specJson" | "secrets"> 
 
 /** The job as users see it at `now` (Unix ms), with the reason for its state in one line. */
 export function presentJob(view: StateView, job: JobSummary, now: number, withoutSpec = false): Job {
-  const record = isWholeJob(job) ? job : withBlanks(job);
+  const record = isWholeJob(job) ? withDroppedWork(job) : withBlanks(job);
   const { state, spec } = record;
   const times = timesOf(record);
   const waits = explainWait(view, record.id, now);

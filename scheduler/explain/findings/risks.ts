@@ -1,4 +1,4 @@
-import { lastDeclaredAt } from "../../../model/job/declared-saves.ts";
+import { dropsSaves, lastDeclaredAt } from "../../../model/job/declared-saves.ts";
 import type { JobRecord } from "../../../model/job/job.ts";
 import type { Finding } from "../../../model/node/finding.ts";
 import { catalogue, holdersOf, type Artifact } from "../../../state/artifacts/catalogue.ts";
@@ -36,12 +36,13 @@ export function riskFindings(
     const status = checkpointStatus(view, job, now);
     // The mesh does not see saves on a shared disk.
     if (state.kind !== "running" || status?.shared || !visibility.showsWorkspace(spec.workspace)) return [];
-    const ms = now - Math.max(state.startedAt, lastDeclaredAt(job) ?? 0);
+    const isDropped = dropsSaves(job);
+    const ms = now - Math.max(state.startedAt, isDropped ? 0 : (lastDeclaredAt(job) ?? 0));
     return {
       job,
       nodes: listRecords(view, job).flatMap((one) => activeAttempt(one)?.parts.map(({ node }) => node) ?? []),
       ms,
-      whyNone: state.savedAt ? undefined : status?.whyNone,
+      whyNone: state.savedAt && !isDropped ? undefined : status?.whyNone,
     };
   });
   return [

@@ -32,7 +32,7 @@ it("an exec session protects its job from the moment of the switch, through faul
   expect((await mesh.client.status()).voters).not.toContain(WORKER);
   const long = { slotsPerNode: 1, onNodeLost: "wait", customToolkitSettings: { commandLine: "sleep 900" } };
   await mesh.inState(await mesh.submit({ ...long, name: "unsaved" }), "running");
-  const job = await mesh.submit({ ...long, name: "resumable", savesOnNotice: true });
+  const job = await mesh.submit({ ...long, name: "resumable", savesOnNotice: true, workdir: "/" });
   await mesh.inState(job, "running");
   const hasSession = async (): Promise<boolean> => (await mesh.client.job(job)).reason.includes("session");
   const prompt = Promise.withResolvers<void>();

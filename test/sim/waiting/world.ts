@@ -236,7 +236,7 @@ export class World extends TestCluster {
       nodeCount,
       priority,
       shape: { kind: "share", gpus, slots: 1 },
-      ...(isResumable && { savesOnNotice: true }),
+      ...(isResumable && { savesOnNotice: true, workingDirectory: "/nfs/run" }),
       ...(limitMinutes !== null && { maxRunSeconds: limitMinutes * 60 }),
     };
     const sidecars = submit.sidecars?.map(
