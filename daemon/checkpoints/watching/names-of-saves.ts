@@ -51,13 +51,9 @@ export function findSave<W extends Write>(
   const isEarly = (at: number, begunAt: number): boolean => at - since <= EARLY_SHARE * (begunAt - since);
   const written = writes.filter(({ entry }) => isWeights(entry));
   const resultsAt = findFirst(written.filter(isResult));
-  const comparable = new Set(keepLarge(written, ({ entry }) => entry.size));
-  // A scaler beside the best weights, or a vocabulary from long before them, is no sign of another kind of save.
+  // A vocabulary from long before the best weights is no sign of another kind of save.
   const hasOtherWeights = written.some(
-    (write) =>
-      !isResult(write) &&
-      (comparable.has(write) || write.entry.size >= NO_SAVE_BYTES_MAX) &&
-      (resultsAt === Infinity || !isEarly(write.lastAt, resultsAt)),
+    (write) => !isResult(write) && (resultsAt === Infinity || !isEarly(write.lastAt, resultsAt)),
   );
   const candidates = writes.filter(
     (write) => !BYPRODUCT.test(write.entry.path) && !(hasOtherWeights && isResult(write)),

@@ -93,6 +93,24 @@ it.each([
   expect(isBegun(gang)).toBe(false);
 });
 
+it.each([[[]], [["state.pkl"]]])(
+  "restores no half of best.pt that is the save, beside %j",
+  async (others) => {
+    using gang = new TestGang(1);
+    gang.pids = [process.pid];
+    gang.write(0, "best.pt", "1".repeat(2e6));
+    for (const name of others) gang.write(0, name, "1");
+    gang.mark(0);
+    gang.pass(0);
+    gang.awaitTick();
+    await using file = await fs.promises.open(gang.path(0, "best.pt"), "w");
+    await file.write("half");
+    expect(gang.pass(99_000)).toBe(false);
+    gang.restart();
+    expect(gang.files(0)["best.pt"]).toHaveLength(2e6);
+  },
+);
+
 it("takes weights for cut off if their writer has gone, and only logs follow", async () => {
   using gang = afterFirstSave();
   gang.pids = [process.pid];
