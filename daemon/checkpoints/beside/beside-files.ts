@@ -113,11 +113,11 @@ export class BesideFiles {
   /** Scans may be far apart, so a deletion counts only if its folder has changed since the mark. */
   #followTouch(changes: ListingChanges, markedAt: number): void {
     const removed = changes.changed
-      .filter((one: Listed) => one.isRemoved)
+      .filter((one: Listed) => one.isRemoved && one.ctimeMs >= markedAt)
       .map((one) => ({ ...one, ctimeMs: 0 }));
     const isLate = ({ path }: Scanned): boolean =>
       this.#readCtime(parentPath(parseBeside(path)?.path ?? "")) >= markedAt;
-    this.sinceTouch.take({ ...changes, deleted: [...changes.deleted, ...removed].filter(isLate) }, markedAt);
+    this.sinceTouch.take({ ...changes, deleted: [...changes.deleted.filter(isLate), ...removed] }, markedAt);
   }
 
   /** For a warning; empty for none. @param skipped the files that a snapshot has not stored */
@@ -168,20 +168,18 @@ export class BesideFiles {
     unreadable: ReadonlySet<string>,
   ): ReadonlyMap<string, Listed> {
     const [scanned, top] = [this.#scanned, this.#top];
-    const isRemoved = (path: string): boolean =>
-      !scanned.has(path) &&
-      !unreadable.has(path) &&
-      (!path.includes("/") || scanned.get(parentPath(path))?.kind === "folder");
-    const removed = originals
-      .keys()
-      .filter(isRemoved)
-      .map((path): Listed => ({
-        ...describeFolder(path, this.#readCtime(parentPath(path))),
-        isRemoved: true,
-      }));
+    // The originals have each folder before its entries.
+    const removed = new Map<string, Listed>();
+    for (const path of originals.keys()) {
+      if (scanned.has(path) || unreadable.has(path)) continue;
+      const parent = parentPath(path);
+      const hasFolder = parent === "" || scanned.get(parent)?.kind === "folder";
+      const removedAt = hasFolder ? this.#readCtime(parent) : removed.get(parent)?.ctimeMs;
+      if (removedAt !== undefined) removed.set(path, { ...describeFolder(path, removedAt), isRemoved: true });
+    }
     const isChanged = (one: Listed): boolean =>
       !originals.has(one.path) || originals.get(one.path)?.signature !== signature(one);
-    const changed = withParents([...scanned.values(), ...removed], isChanged);
+    const changed = withParents([...scanned.values(), ...removed.values()], isChanged);
     const listed = changed.map((one) => this.#toListed(one, originals.get(one.path)));
     return new Map((listed.length === 0 ? [] : [top, ...listed]).map((one) => [one.path, one]));
   }
@@ -199,7 +197,8 @@ export class BesideFiles {
         { size: original.size, changedAtMs: original.mtimeMs },
         { size: entry.size, changedAtMs: entry.mtimeMs },
       );
-    const replaces = entry.kind === "file" && original && ([original.size, original.mtimeMs] as const);
+    const replaces =
+      (entry.kind === "file" || entry.isRemoved) && original && ([original.size, original.mtimeMs] as const);
     const listed: Listed = {
       ...entry,
       path,

@@ -96,6 +96,8 @@ export class BesideRestore {
     for (const folder of folders.filter(isLiveFolder).toReversed()) {
       fs.utimesSync(locate(folder), fileTime(folder.mtimeMs), fileTime(folder.mtimeMs));
       fs.chmodSync(locate(folder), folder.mode & 0o777);
+      const mayGo = folder.goesIfEmpty && !isWithin(this.#directory, pathInCopy(folder));
+      if (mayGo && fs.readdirSync(locate(folder)).length === 0) fs.rmdirSync(locate(folder));
     }
   }
 }

@@ -149,6 +149,84 @@ describe("a job that resumes from another", () => {
     }
   });
 
+  describe("that has deleted uploaded files", () => {
+    const put = (gang: TestGang, path: string, text = "new"): void => gang.write(0, `../${path}`, text);
+    const has = (gang: TestGang, path: string): boolean => fs.existsSync(gang.path(0, `../${path}`));
+    function uploadMore(gang: TestGang): void {
+      upload(gang);
+      put(gang, "data/deep/c", "c");
+      fs.utimesSync(gang.path(0, "../data/deep/c"), 5, 5);
+    }
+    function resume(deleted: string, edit: (gang: TestGang) => void = () => undefined): TestGang {
+      const gang = new TestGang(1, uploadMore, { keepsCopy: true });
+      fs.rmSync(gang.path(0, `../${deleted}`), { recursive: true });
+      for (const step of ["1", "2"]) {
+        if (step === "2") gang.restart(uploadMore);
+        gang.write(0, "step", step);
+        gang.pass(3_000);
+      }
+      gang.restart(() => (uploadMore(gang), edit(gang)), true);
+      return gang;
+    }
+
+    it.each([
+      ["data", "data/new"],
+      ["data", "data/deep/new"],
+      ["data", "data/other/new"],
+      ["data", "data/a"],
+      ["data/a", "data/a"],
+    ])("keeps what its user has written since: after %s, %s", (deleted, path) => {
+      using gang = resume(deleted, (next) => put(next, path));
+      expect(gang.files(0, "..")[path]).toBe("new");
+    });
+
+    it("keeps a file of the same size that is newer, and a new empty folder", () => {
+      using gang = resume("data", (next) => {
+        put(next, "data/a", "A");
+        fs.mkdirSync(next.path(0, "../data/empty"));
+      });
+      expect([has(gang, "data/a"), has(gang, "data/empty")]).toEqual([true, true]);
+    });
+
+    it("follows no link that has replaced the folder", () => {
+      using gang = resume("data", (next) => {
+        fs.renameSync(next.path(0, "../data"), next.path(0, "../moved"));
+        fs.symlinkSync("moved", next.path(0, "../data"));
+      });
+      expect(gang.files(0, "..")).toMatchObject({ data: "-> moved", "moved/a": "a" });
+    });
+
+    it.each(["data/a", "data/deep", "data"])("deletes %s again, also after a restart", (deleted) => {
+      using gang = resume(deleted);
+      expect(has(gang, deleted)).toBe(false);
+      gang.write(0, "step", "3");
+      gang.pass(3_000);
+      gang.restart(uploadMore);
+      expect([deleted, "data/b", "train.py"].map((path) => has(gang, path))).toEqual([
+        false,
+        deleted !== "data",
+        true,
+      ]);
+    });
+
+    it("keeps what arrives in the folder after the restore, as a data set does", () => {
+      let isResumed = false;
+      const setUp = (next: TestGang): void => void (isResumed && put(next, "data/set"));
+      using gang = new TestGang(1, upload, { keepsCopy: true, setUp });
+      fs.rmSync(gang.path(0, "../data"), { recursive: true });
+      gang.write(0, "step", "1");
+      gang.pass(3_000);
+      isResumed = true;
+      gang.restart(upload, true);
+      expect(fs.readdirSync(gang.path(0, "../data"))).toEqual(["set"]);
+    });
+
+    it("deletes only the old files of a folder that has a new one", () => {
+      using gang = resume("data", (next) => put(next, "data/new"));
+      expect(fs.readdirSync(gang.path(0, "../data"))).toEqual(["new"]);
+    });
+  });
+
   it("gets only the directory unless it keeps its own copy", () => {
     using gang = train();
     gang.keepsCopy = false;
@@ -237,6 +315,17 @@ describe("at a mark", () => {
     deleted: (gang: TestGang) => fs.rmSync(gang.path(0, "../part")),
     "deleted of the upload": (gang: TestGang) => fs.rmSync(gang.path(0, "../data/a")),
   };
+
+  it("a folder that was deleted before it does not count as deleted since", () => {
+    using gang = start();
+    fs.rmSync(gang.path(0, "../data"), { recursive: true });
+    gang.write(0, "step-1.pt", "1");
+    gang.mark(0);
+    gang.write(0, "step-2.pt", "half");
+    expect(gang.pass(0)).toBe(true);
+    gang.restart(upload, true);
+    expect(fs.existsSync(gang.path(0, "../data"))).toBe(false);
+  });
 
   it("newer files are left out with the next save", () => {
     using gang = markSave();

@@ -1,6 +1,6 @@
-import { lstatSync, realpathSync } from "node:fs";
+import { lstatSync, realpathSync, type Stats } from "node:fs";
 import { relative } from "node:path";
-import { pathOnDisk, storedPath } from "../../../transfer/manifest.ts";
+import { parentPath, pathOnDisk, storedPath } from "../../../transfer/manifest.ts";
 import { isSameVersion } from "../../../transfer/file-version.ts";
 import type { StoredTree } from "../../artifacts/trees/block-store.ts";
 import { signature, unlessGone, type Exclusion } from "../../artifacts/trees/scan-folder.ts";
@@ -56,13 +56,29 @@ export class WorkingCopy {
   /** The entry as a job with new code gets it; null if the new upload has another file there than the old one had. */
   fitToNewCode(entry: MergedEntry): MergedEntry | null {
     const beside = parseBeside(entry.path);
+    if (beside !== null && entry.isRemoved) return this.#fitRemoval(entry, beside.path);
     if (beside === null || entry.kind === "folder") return entry;
-    const found = unlessGone(() => lstatSync(pathOnDisk(this.#options.folder, beside.path)));
-    const [size = -1, changedAtMs = 0] = entry.replaces ?? [];
-    if (found && !isSameVersion({ size, changedAtMs }, { size: found.size, changedAtMs: found.mtimeMs }))
-      return null;
+    const found = this.#find(beside.path);
+    if (found && !isReplacedBy(entry, found)) return null;
     const isBuilt = entry.kind === "file" && ((entry.mode & 0o100) !== 0 || BUILT.test(entry.path));
     return isBuilt ? { ...entry, mtimeMs: 0 } : entry;
+  }
+
+  #fitRemoval(entry: MergedEntry, path: string): MergedEntry | null {
+    const found = this.#isFolder(parentPath(path)) ? this.#find(path) : null;
+    if (found === null) return null;
+    if (!found.isDirectory()) return isReplacedBy(entry, found) ? entry : null;
+    const { mode, mtimeMs } = found;
+    return { path: entry.path, kind: "folder", mode: mode & 0o777, mtimeMs, goesIfEmpty: true };
+  }
+
+  /** No link leads to it. */
+  #isFolder(path: string): boolean {
+    return path === "" || (this.#isFolder(parentPath(path)) && this.#find(path)?.isDirectory() === true);
+  }
+
+  #find(path: string): Stats | null {
+    return unlessGone(() => lstatSync(pathOnDisk(this.#options.folder, path)));
   }
 
   /** As in `BesideRestore`. The entries are for the attempt's first generation. */
@@ -97,4 +113,10 @@ export class WorkingCopy {
     base.writeManifest([...all.filter(({ path }) => !isBeside(path)), ...placed]);
     this.#restore.end();
   }
+}
+
+/** Whether this is the file that the job has overwritten or removed. */
+function isReplacedBy({ replaces }: MergedEntry, found: Stats): boolean {
+  const [size = -1, changedAtMs = 0] = replaces ?? [];
+  return isSameVersion({ size, changedAtMs }, { size: found.size, changedAtMs: found.mtimeMs });
 }

@@ -17,6 +17,8 @@ export interface Origin {
   readonly restamped?: true;
   /** Beside the directory: the job has removed the entry with which it began. It has the kind `folder`, so it needs no blocks. */
   readonly isRemoved?: true;
+  /** Only in a restore with new code: a removed folder, which goes if nothing is left in it. */
+  readonly goesIfEmpty?: true;
   /** Beside the directory: the size and modification time of the entry with which the job began. */
   readonly replaces?: readonly [bytes: number, mtimeMs: number];
 }

@@ -167,9 +167,8 @@ function chooseEntries(
   const own = entriesForNode(merged, node);
   const saved = withParents(
     hasNewCode ? own.flatMap((entry) => fitToNewCode(entry) ?? []) : own,
-    ({ path, kind, shipped, restamped, isRemoved }) =>
-      !(hasNewCode && (shipped ?? restamped ?? isRemoved)) &&
-      !isExcluded?.(kind === "folder" ? `${path}/` : path),
+    ({ path, kind, shipped, restamped }) =>
+      !(hasNewCode && (shipped ?? restamped)) && !isExcluded?.(kind === "folder" ? `${path}/` : path),
   );
   const entries = new Map(saved.values().map((entry) => [entry.path, entry]));
   for (const scanned of hasNewCode ? scanFolder(folder, isExcluded).values() : []) {
