@@ -22,6 +22,8 @@ export function describeChainCut({ job, why }: ChainCut): string {
   return `this job starts without the files of job ${job} and of the jobs before it, because ${cause}. If it needs them, cancel it, put them into your folder, and submit it again`;
 }
 
+const indexSet = z.array(z.object({ first: count, last: count, step: count })).readonly();
+
 /** The files that an attempt gets from one job, array or sweep. */
 export const jobInput = z.object({
   job: jobNumber,
@@ -31,7 +33,7 @@ export const jobInput = z.object({
       resultPart.extend({
         /** Older files (Unix ms) came from a checkpoint or a setup, before the command started. */
         writtenFrom: time.exactOptional(),
-        /** The index of a map's task that belongs to another array, which has repeated it. */
+        /** The index of its array task. Without `numbersTables`, only if the task has repeated one of another map. */
         index: count.exactOptional(),
         /** It is of this component, which counts as further nodes of the job `main`. */
         sidecar: z.object({ main: jobNumber, name: z.string() }).exactOptional(),
@@ -48,11 +50,16 @@ export const jobInput = z.object({
   submittedAt: time.exactOptional(),
   /** With `hasOlderUpload`, if it had one: its time (Unix ms). */
   uploadedAt: time.exactOptional(),
+  /** With `hasOlderUpload`: the time of the reader's upload (Unix ms). If it is absent, the user's edits win over later writes too. */
+  editedUntil: time.exactOptional(),
   /** The positions of the earlier inputs whose files it has not got, so that it may have replaced their changes. */
-  missed: z
-    .array(z.object({ first: count, last: count, step: count }))
-    .readonly()
-    .exactOptional(),
+  missed: indexSet.exactOptional(),
+  /** The reader gets all versions of a table. Only then are the next two set. */
+  numbersTables: z.literal(true).exactOptional(),
+  /** The positions of the earlier arrays of which each of its tasks has got only its counterpart. */
+  gotByTask: indexSet.exactOptional(),
+  /** The tasks and trials that it has not got, of earlier inputs that it has got in part. */
+  missedTasks: indexSet.exactOptional(),
   /** A later input has restored its checkpoint directory, except for either job's patterns. The saves there are that job's to pass on. */
   resumed: z
     .object({ path: z.string(), exclusions: z.array(z.array(z.string()).readonly()).readonly() })

@@ -9,6 +9,7 @@ export const JOB_WARNING_KINDS = [
   "unreadableResults",
   "partialMetric",
   "conflictingInputs",
+  "numberedTables",
 ] as const;
 
 export type JobWarningKind = (typeof JOB_WARNING_KINDS)[number];

@@ -34,7 +34,7 @@ export interface WantedInput
   /** The job that takes them. */
   readonly reader: number;
   /** Called if another task or the user has replaced a file. */
-  readonly warn: (text: string) => Promise<void>;
+  readonly warn: (text: string, kind?: JobWarningKind) => Promise<void>;
 }
 
 export interface Batch extends Pick<WantedCode, "onBytes"> {

@@ -3,8 +3,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { status } from "@grpc/grpc-js";
-import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { jobId, nodeId } from "../../../model/ids.ts";
+import { indexSet } from "../../../model/index-set.ts";
 import type { JobInput } from "../../../model/job/inputs.ts";
 import type { MaskedValues } from "../../../model/secrets/masked-values.ts";
 import { Interrupted } from "../../../transfer/faults.ts";
@@ -311,6 +312,191 @@ it.each([
   await Promise.all([serve("n1"), serve("n2")]);
   expect(await bringTasks(...tasks)).toEqual({ kind: "prepared" });
   expect(sh("echo $(ls -A code; cat code/rewritten)")).toBe("empty1 empty2 rewritten untouched new\n");
+});
+
+/** The input of a job whose tasks have one node each, and have run these scripts in empty folders. */
+async function leave(
+  job: number,
+  scripts: readonly string[],
+  facts: Partial<JobInput> = {},
+): Promise<JobInput> {
+  const nodes = scripts.map((_, nth) => `j${job}t${nth}`);
+  for (const [nth, node] of nodes.entries()) {
+    sh(`mkdir ${node}; cd ${node}; ${scripts[nth]}`);
+    await serve(node);
+  }
+  const tasks = nodes.map((node) => [node]);
+  const input = toInput(job, tasks, { isInherited: true, numbersTables: true, ...facts });
+  return nodes.length === 1
+    ? input
+    : { ...input, parts: input.parts.map((part, index) => ({ ...part, index })) };
+}
+
+const showFiles = (): string => sh("cd code; echo $(grep -r . | LC_ALL=C sort)").trim();
+const write = (text: string, path = "r.csv"): string => `echo ${text} >${path}`;
+const remove = (path: string): string => String.raw`printf 'f./${path}\0' >${TREE_CHANGES_NAME}`;
+const missing = (...positions: number[]) => ({ missed: indexSet(positions) });
+
+type Stage = readonly [scripts: readonly string[], facts?: Partial<JobInput>];
+
+async function bringStages(stages: readonly Stage[]): Promise<string> {
+  const inputs = [];
+  for (const [nth, [scripts, facts]] of stages.entries())
+    inputs.push(await leave(10 * (nth + 1), scripts, facts));
+  expect(await bringAll(...inputs)).toEqual({ kind: "prepared" });
+  return showFiles();
+}
+
+describe("tables", () => {
+  const OLDER = "touch -d @5 *";
+
+  it.each<[string, string, ...Stage[]]>([
+    ["trials' models", "model.pt:b", [[`${write("a", "model.pt")}; ${OLDER}`, write("b", "model.pt")]]],
+    ["prepared tensors", "train.pt:b", [[`${write("a", "train.pt")}; ${OLDER}`, write("b", "train.pt")]]],
+    ["settings", "args.json:b", [[`${write("a", "args.json")}; ${OLDER}`, write("b", "args.json")]]],
+    ["a table that all tasks make alike", "r.csv:a", [[write("a"), write("a")]]],
+    ["a table that two branches make alike", "r.csv:a", [[write("a")]], [[write("a")], missing(0)]],
+    ["a table of one task", "r.csv:a", [[write("a"), "true"]]],
+    ["a table for each task", "a.csv:a b.csv:b", [[write("a", "a.csv"), write("b", "b.csv")]]],
+    ["a table that each job extends", "r.csv:abc", [[write("a")]], [[write("ab")]], [[write("abc")]]],
+    ["a table that one branch extends", "r.csv:ab", [[write("a")]], [[write("ab")]], [["true"], missing(1)]],
+    [
+      "a table that the other branch remakes",
+      "r.csv:ab",
+      [[write("a")]],
+      [[write("a")]],
+      [[write("ab")], missing(1)],
+    ],
+    ["a deleted table", "", [[write("a")]], [[remove("r.csv")]]],
+    [
+      "tables that the next task of each index deletes",
+      "",
+      [[write("a"), write("b")]],
+      [[remove("r.csv"), remove("r.csv")], { gotByTask: indexSet([0]) }],
+    ],
+  ])("gives one version of %s", async (_, files, ...stages) => {
+    expect(await bringStages(stages)).toBe(files);
+  });
+
+  it("takes no upload for a version, although a task has changed its mode", async () => {
+    const touched = String.raw`${write("a")}; ${OLDER}; printf '=r.csv\t2 5\0' >${TREE_CHANGES_NAME}`;
+    expect(await bringStages([[[touched, write("ab")]]])).toBe("r.csv:ab");
+  });
+
+  it.each<[string, string, ...Stage[]]>([
+    ["tasks", "r.000000.csv:a r.000001.csv:b r.000002.csv:a", [[write("a"), write("b"), write("a")]]],
+    ["jobs", "r.000010.csv:a r.000020.csv:b", [[write("a")]], [[write("b")], missing(0)]],
+    [
+      "branches, without the version that one of them has extended",
+      "r.000020.csv:b r.000030.csv:ac",
+      [[write("a")]],
+      [[write("b")], missing(0)],
+      [[write("ac")], missing(1)],
+    ],
+    [
+      "an array and a job beside it",
+      "r.000010.000000.csv:a r.000010.000001.csv:b r.000020.csv:c",
+      [[write("a"), write("b")]],
+      [[write("c")], missing(0)],
+    ],
+    [
+      "tasks that have each extended the table of their counterpart",
+      "r.000000.csv:ac r.000001.csv:bd",
+      [[write("a"), write("b")]],
+      [[write("ac"), write("bd")], { gotByTask: indexSet([0]) }],
+    ],
+    [
+      "a task, and the job that has extended another task's",
+      "r.000010.000001.csv:b r.000020.csv:ac",
+      [[write("a"), write("b")]],
+      [[write("ac")], { missedTasks: indexSet([12]) }],
+    ],
+    [
+      "two arrays in a row",
+      "r.000000.csv:a r.000001.csv:b r.000020.000000.csv:c r.000020.000001.csv:d",
+      [[write("a"), write("b")]],
+      [[write("c"), write("d")]],
+    ],
+  ])("numbers the versions of %s, and leaves none at the path", async (_, files, ...stages) => {
+    sh(`cd code; ${write("uploaded")}`);
+    expect(await bringStages(stages)).toBe(files);
+    expect(warn.mock.calls).toEqual([[expect.stringContaining("r.*.csv"), "numberedTables"]]);
+  });
+
+  it("numbers the versions of a gang's nodes", async () => {
+    sh("for node in n1 n2; do echo $node >$node/r.jsonl; done");
+    await Promise.all([serve("n1"), serve("n2")]);
+    await bringAll(toInput(1, [["n1", "n2"]], { numbersTables: true }));
+    expect(showFiles()).toBe("r.000000.jsonl:n1 r.000001.jsonl:n2");
+  });
+
+  it("passes on the folder of a job that has joined the versions, and deleted one", async () => {
+    const join = `${write("ab")}; ${remove("r.000000.csv")}`;
+    expect(await bringStages([[[write("a"), write("b")]], [[join]]])).toBe("r.000001.csv:b r.csv:ab");
+    expect(warn).not.toHaveBeenCalled();
+  });
+});
+
+describe("a file that the user has changed too", () => {
+  /** The earlier job was submitted at second 100, and this one at 200. */
+  const EDITED = { hasOlderUpload: true, uploadedAt: 100_000, editedUntil: 200_000 } as const;
+  const at = (second: number, text: string, path = "model.pt"): string =>
+    `${write(text, path)}; touch -d @${second} ${path}`;
+  const HAD_MODEL = String.raw`printf '=model.pt\t4 50\0' >${TREE_CHANGES_NAME}`;
+
+  function bringAfter(user: string, scripts: readonly string[], facts: Partial<JobInput> = EDITED) {
+    sh(`cd code; ${user}; ${LIST_UPLOADS} >../code.unpacked`);
+    return bringStages([[scripts, facts]]);
+  }
+
+  it.each([
+    ["edited it after the job", at(160, "user"), [at(150, "job")], "model.pt:user"],
+    ["edited it within the second of a tar file", at(150, "user"), [at(150.5, "job")], "model.pt:user"],
+    ["moved an old file there", at(20, "user"), [at(150, "job")], "model.pt:user"],
+    ["linked a file there", "ln -s other model.pt", [at(150, "job")], ""],
+    ["deleted it after the job's write", "true", [`${at(150, "job")}; ${HAD_MODEL}`], ""],
+    ["edited what the job has deleted", at(120, "user"), [remove("model.pt")], "model.pt:user"],
+    [
+      "edited what the job has only made executable",
+      at(120, "user"),
+      [`${at(50, "old")}; ${HAD_MODEL}`],
+      "model.pt:user",
+    ],
+    ["fetched that of the best trial", at(120, "best"), [at(120, "best"), at(150, "last")], "model.pt:best"],
+    [
+      "joined the tasks' tables",
+      at(160, "ab", "r.csv"),
+      [at(120, "a", "r.csv"), at(150, "b", "r.csv")],
+      "r.csv:ab",
+    ],
+  ])("is the user's who has %s", async (_, user, scripts, files) => {
+    expect(await bringAfter(user, scripts)).toBe(files);
+    expect(warn.mock.calls).toEqual([[expect.stringContaining("This job has your version")]]);
+  });
+
+  it("is the user's for a job that was submitted before the later write won", async () => {
+    const { editedUntil: _, ...stored } = EDITED;
+    expect(await bringAfter(at(120, "user"), [at(150, "job")], stored)).toBe("model.pt:user");
+  });
+
+  it.each([
+    ["an edit", at(120, "user"), at(150, "job")],
+    ["the submit, whatever the user's clock", at(900, "user"), at(250, "job")],
+    ["the submit of a folder without it", "true", `${at(250, "job")}; ${HAD_MODEL}`],
+  ])("is the job's that wrote it after %s", async (_, user, script) => {
+    expect(await bringAfter(user, [script])).toBe("model.pt:job");
+    expect(warn.mock.calls).toEqual([
+      [expect.stringMatching(/^job 10 changed model.pt, and so did you.*touch/)],
+    ]);
+  });
+
+  it.each([
+    ["edited between them", at(130, "toy", "r.csv")],
+    ["fetched one of them", at(150, "b", "r.csv")],
+  ])("has the tables of all tasks if the user has %s", async (_, user) => {
+    const scripts = [at(120, "a", "r.csv"), at(150, "b", "r.csv")];
+    expect(await bringAfter(user, scripts)).toBe("r.000000.csv:a r.000001.csv:b");
+  });
 });
 
 const HIDDEN = { credentials: ["made-up-token"], others: ["some-model"] };

@@ -22,7 +22,7 @@ import { removeFolder } from "../../artifacts/remove-folder.ts";
 import type { Copy } from "../../artifacts/streams/copy-results.ts";
 import { keptFreeBytes, neighboursBytes } from "../../artifacts/trees/block-store.ts";
 import { isDiskFull, type Transfers } from "../../artifacts/streams/transfers.ts";
-import { MergedInputs, type FetchedPart } from "./merge-inputs.ts";
+import { listSaves, MergedInputs, type FetchedPart } from "./merge-inputs.ts";
 import { screenInput } from "./screen-input.ts";
 import { ConflictingInputs } from "../../artifacts/results/choose-among-nodes.ts";
 
@@ -67,31 +67,36 @@ export async function bringInput(mesh: Mesh, wanted: WantedInput, signal: AbortS
     await mkdir(all);
     const list = inputs.some((one) => one.hasOlderUpload) ? readList(unpackedMark(folder)) : "";
     const uploads = new Map([...(items ?? []), ...parseUploads(list)]);
-    const merged = new MergedInputs({ folder: all, owner, uploads, isSentApart, items });
+    const merged = new MergedInputs({ uploads, isSentApart, items });
+    const { tree } = merged;
     for (const [nth, input] of [...inputs.entries()].toReversed()) {
-      merged.beginInput(nth);
+      tree.beginInput(input, nth);
       const fetched = await fetchInput(
         mesh,
-        { ...wanted, folder: join(draft, "parts") },
+        { ...wanted, folder: join(draft, `parts.${nth}`) },
         input,
         merged,
         signal,
       );
       if (fetched.kind === "refused") return fetched;
     }
-    if (!merged.hasChanges && inputs.some(({ isInherited }) => !isInherited))
+    if (!tree.hasChanges && inputs.some(({ isInherited }) => !isInherited))
       return readyUnless(
         `job ${job} left no files in its working directory, so there are no inputs; to see where it wrote: gpumesh job files ${job}`,
       );
-    const lists = { removed: [...merged.removed].toSorted(), saves: merged.listSaves() };
+    const files = await merged.moveTo(all, owner);
+    const lists = { removed: [...tree.removed].toSorted(), saves: listSaves(files) };
     for (const [name, records] of Object.entries(lists))
       writeDisposable(join(draft, name), Buffer.from(records.map((one) => `${one}\0`).join(""), "latin1"));
+    // The user is about to own the draft.
+    for (const nth of inputs.keys()) await removeFolder(join(draft, `parts.${nth}`));
     if (owner !== null)
       for (const name of ["removed", "saves", "all", "."])
         await chown(join(draft, name), owner.uid, owner.gid);
     const fault = await runScript(OVERLAY, [draft, folder], user, signal);
     if (fault !== null) throw new Error(fault);
-    if (merged.warning !== null) await wanted.warn(merged.warning);
+    if (tree.warning !== null) await wanted.warn(tree.warning);
+    if (tree.tableWarning !== null) await wanted.warn(tree.tableWarning, "numberedTables");
     return READY;
   } catch (error) {
     if (error instanceof ConflictingInputs) return { kind: "refused", reason: error.message, isFinal: true };
@@ -112,7 +117,7 @@ async function fetchInput(
   signal: AbortSignal,
 ): Promise<Readiness> {
   // The files of a map may arrive under other names.
-  const except = input.batch === undefined ? merged.listUnneeded().map((path) => `code/${path}`) : [];
+  const except = input.batch === undefined ? merged.tree.listUnneeded().map((path) => `code/${path}`) : [];
   for (const [task, parts] of Map.groupBy(input.parts, (part) => part.sidecar?.main ?? part.job)) {
     const hidden = await mesh.askMaskedValues(task, wanted.reader).catch(callErrorOf);
     if (hidden instanceof CallError) return refuseUnscreened(task, hidden);
@@ -123,7 +128,7 @@ async function fetchInput(
         download(mesh, source, part, { ...wanted, folder, except, writtenOnly: hidden !== null }, signal),
       );
       if (fetched.kind === "gone" && part.isOptional) {
-        merged.noteLost(part);
+        merged.tree.noteLost(part);
         continue;
       }
       if (fetched.kind === "gone") return gone(part.job, fetched.why);
@@ -137,7 +142,6 @@ async function fetchInput(
     await merged.addTask(input, fetchedParts);
   }
   await merged.endInput(input);
-  await removeFolder(wanted.folder);
   return READY;
 }
 

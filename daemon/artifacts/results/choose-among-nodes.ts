@@ -25,11 +25,14 @@ export class ConflictingInputs extends Error {
 /**
  * The nodes of a gang had a folder each, so none has overwritten another. Versions from before the start do not count, and a
  * sidecar's comes from another setup, so it is the last choice. Logs all arrive, under their nodes' names.
+ *
+ * @param keepsAll different versions are no conflict, and keep their path
  */
 export async function chooseAmongNodes<Version extends NodeVersion>(
   path: string,
   versions: readonly Version[],
   isEqual: (one: Version, other: Version) => Promise<boolean>,
+  keepsAll = false,
 ): Promise<readonly Version[]> {
   const written = versions.filter(({ changedAtMs, part }) => changedAtMs >= (part.writtenFrom ?? -Infinity));
   const preferred = versions.filter((one) => one.part.sidecar === undefined || written.includes(one));
@@ -38,6 +41,7 @@ export async function chooseAmongNodes<Version extends NodeVersion>(
   );
   for (const other of written) {
     if (other === newest || BYTECODE.test(path) || (await isEqual(newest, other))) continue;
+    if (keepsAll) return written;
     if (!mayBeSave(path) && !TABLE.test(path))
       return written.map((one) =>
         one === newest ? one : { ...one, path: withLabel(path, nameWriter(one.part)) },

@@ -10,6 +10,7 @@ import { type Upload, unpackedMark } from "../../../../model/job/upload-list.ts"
 import type { AssignedEntry } from "../../ledger.ts";
 import { findInputSave } from "../../staging/find-input-save.ts";
 import { INPUTS_MARK, isCodeLinked } from "../../output/job-files.ts";
+import type { WantedInput } from "../job-storage.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { runScript } from "./run-script.ts";
@@ -29,7 +30,7 @@ export function inputsOf({ storage }: Pick<PartContext, "storage">, plan: PartPl
   return {
     begin: async (entry, signal) => {
       const { inputs, chainCut } = entry.attempt;
-      const warn = (text: string): Promise<void> => storage.warn(entry, "conflictingInputs", text);
+      const warn: WantedInput["warn"] = (text, kind = "conflictingInputs") => storage.warn(entry, kind, text);
       const [folder, done] = [join(handle.dir, CODE_FOLDER_NAME), join(handle.dir, INPUTS_MARK)];
       if (chainCut !== undefined && !existsSync(done)) await warn(describeChainCut(chainCut));
       if (inputs === undefined || existsSync(done) || isCodeLinked(entry, handle.dir)) return READY;
