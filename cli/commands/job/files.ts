@@ -31,6 +31,7 @@ import { describe, placeFiles } from "./place-files.ts";
 import { selectFiles } from "./select-files.ts";
 import { tailFile } from "./tail-file.ts";
 import type { TaskFiles } from "./task-files.ts";
+import { parseJobWord } from "../../../model/job/selection/job-word.ts";
 
 interface FilesFlags {
   readonly attempt?: string;
@@ -98,7 +99,7 @@ export function addFilesCommand(group: Command, bind: Bind): void {
       if (list.length > 0 && options.output === "table")
         note(
           cli,
-          `To fetch them: gpumesh job files get ${word?.includes("+") ? word : id}${repeatChoice(options)}`,
+          `To fetch them: gpumesh job files get ${kind !== "job" || word?.includes("+") ? word : id}${repeatChoice(options)}`,
         );
       return isWhole || list.length > 0 ? EXIT.ok : EXIT.failed;
     }),
@@ -141,7 +142,7 @@ export function addFilesCommand(group: Command, bind: Bind): void {
   bind<FilesFlags & { readonly unchecked?: true }>(withChoice(cat), async (cli, options, [word, path = ""]) =>
     withMesh(cli, options, async (mesh) => {
       const listing = await listed(cli, mesh, word, options, [path]);
-      const { id, file } = oneFile(listing, path);
+      const { id, file } = oneFile(listing, path, word);
       if (file.size >= BULK_BYTES_MIN) requireOwnProcess(cli);
       const reading = { attempt: listing.attempt, unchecked: options.unchecked === true };
       for await (const piece of mesh.readJobFile(id, file, reading)) await print(cli, piece);
@@ -160,7 +161,7 @@ export function addFilesCommand(group: Command, bind: Bind): void {
     const lines = wholeNumber("--lines", options.lines) ?? LINES_DEFAULT;
     return withMesh(cli, options, async (mesh) => {
       const listing = await listed(cli, mesh, word, options, [path]);
-      const { id, file } = oneFile(listing, path);
+      const { id, file } = oneFile(listing, path, word);
       const left = new AbortController();
       const release = cli.onInterrupt(() => left.abort());
       const chosenTail = {
@@ -245,15 +246,19 @@ async function save(
 }
 
 /** The file that the word names; for a link, the file to which it leads. */
-function oneFile({ kind, id, list }: Listing, path: string): { readonly id: number; readonly file: JobFile } {
+function oneFile(
+  { kind, id, list }: Listing,
+  path: string,
+  word = `${id}`,
+): { readonly id: number; readonly file: JobFile } {
   if (kind === "map")
     throw new CliError(
-      `job ${id} is a map: name a task, such as ${id}_0, or type: gpumesh job files get ${id}`,
+      `job ${id} is a map: name a task, such as ${id}_0, or type: gpumesh job files get ${word}`,
       EXIT.usage,
     );
   if (kind === "tasks")
     throw new CliError(
-      `${id} has several jobs: name one, such as ${list[0]?.job ?? `${id}_0`}, or type: gpumesh job files get ${id} ${shellWord(path)}`,
+      `${id} has several jobs: name one, such as ${list[0]?.job ?? `${id}_0`}, or type: gpumesh job files get ${word} ${shellWord(path)}`,
       EXIT.usage,
     );
   const byWriter = [...Map.groupBy(list, ({ node, sidecar }) => `${node} ${sidecar}`).values()];
@@ -332,9 +337,10 @@ async function listed(
       const { listMapFiles } = await import("../map/map-files.ts");
       const { listTaskFiles } = await import("./task-files.ts");
       const mayBeMap = !checkpoint && hasErrorCode(error, "FAILED_PRECONDITION");
+      const isByName = parseJobWord(word ?? "").kind === "name";
       const whole =
-        (mayBeMap ? await listMapFiles(cli, mesh, id) : null) ??
-        (await listTaskFiles(cli, mesh, id, { checkpoint, awaitSave: isForDownload }));
+        (mayBeMap ? await listMapFiles(cli, mesh, id, isByName) : null) ??
+        (await listTaskFiles(cli, mesh, id, { checkpoint, awaitSave: isForDownload, isByName }));
       if (whole === null) throw error;
       return whole;
     });

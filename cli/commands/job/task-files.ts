@@ -7,6 +7,7 @@ import { withSidecars, type ComponentFile } from "./component-files.ts";
 import { jobName } from "./describe-job.ts";
 import { placeFiles, type PlacedFile } from "./place-files.ts";
 import { someAtOnce } from "./save-files.ts";
+import { inOrderOfIndexes, listNewestTasks } from "./rerun-tasks.ts";
 
 const NAMED_MAX = 5;
 
@@ -33,9 +34,9 @@ export async function listTaskFiles(
   cli: Cli,
   mesh: Mesh,
   id: number,
-  options: { readonly checkpoint: boolean; readonly awaitSave: boolean },
+  options: { readonly checkpoint: boolean; readonly awaitSave: boolean; readonly isByName: boolean },
 ): Promise<TaskFiles | null> {
-  const all = await findTasks(mesh, id);
+  const all = await findTasks(cli, mesh, id, options.isByName);
   if (all === null) return null;
   requireOwnProcess(cli);
   const unfinished = all
@@ -64,14 +65,20 @@ export async function listTaskFiles(
   };
 }
 
-async function findTasks(mesh: Mesh, id: number): Promise<readonly Job[] | null> {
+async function findTasks(
+  cli: Cli,
+  mesh: Mesh,
+  id: number,
+  isByName: boolean,
+): Promise<readonly Job[] | null> {
   const unlessUnknown = (error: unknown): null => {
     if (hasErrorCode(error, "NOT_FOUND")) return null;
     throw error;
   };
   const job = await mesh.job(id).catch(unlessUnknown);
   if (job === null ? (await mesh.sweep(id).catch(unlessUnknown)) === null : job.array === null) return null;
-  const { jobs } = await mesh.jobs({ ...(job === null ? { sweep: id } : { array: id }), withoutSpec: true });
+  if (job !== null) return inOrderOfIndexes(await listNewestTasks(cli, mesh, job, isByName));
+  const { jobs } = await mesh.jobs({ sweep: id, withoutSpec: true });
   return jobs.toSorted((a, b) => a.id - b.id);
 }
 

@@ -10,6 +10,7 @@ import { pathBelow, type PlacedFile } from "../job/place-files.ts";
 import { describeFault, saveFiles, stateOf, type Saved, type SaveOptions } from "../job/save-files.ts";
 import { listEach } from "../job/task-files.ts";
 import { describeItems } from "./describe-items.ts";
+import { inOrderOfIndexes, listNewestTasks, type TasksOfArray } from "../job/rerun-tasks.ts";
 
 /** All tasks' files of these names are joined into one. */
 const JOINED = new Map([
@@ -34,18 +35,23 @@ export interface MapFiles {
 }
 
 /** The outputs of the tasks that have succeeded, and all lists of failed and left items. Null if the job is no map. */
-export async function listMapFiles(cli: Cli, mesh: Mesh, id: number): Promise<MapFiles | null> {
-  const { array, state } = await mesh.job(id);
-  const items = array?.items;
+export async function listMapFiles(
+  cli: Cli,
+  mesh: Mesh,
+  id: number,
+  isByName: boolean,
+): Promise<MapFiles | null> {
+  const map = await mesh.job(id);
+  const items = map.array?.items;
   if (!items) return null;
   requireOwnProcess(cli);
   note(cli, describeItems(items));
-  const { jobs } = await mesh.jobs({ array: id, states: ["succeeded", "failed", "cancelled"] });
-  const tasks = jobs
-    .filter(
-      ({ state, attempts }) => state === "succeeded" || attempts.some(({ startedAtMs }) => startedAtMs > 0),
-    )
-    .toReversed();
+  const found = await listNewestTasks(cli, mesh, map, isByName);
+  const tasks = inOrderOfIndexes(found).filter(
+    ({ state, attempts }) =>
+      state === "succeeded" ||
+      (["failed", "cancelled"].includes(state) && attempts.some(({ startedAtMs }) => startedAtMs > 0)),
+  );
   const { listings, isWhole } = await listEach(cli, mesh, tasks);
   const list = listings.flatMap(({ task, listing: { files } }) => {
     const origin = { jobId: task.id, firstItem: (task.member?.index ?? 0) * items.batch };
@@ -56,7 +62,15 @@ export async function listMapFiles(cli: Cli, mesh: Mesh, id: number): Promise<Ma
       )
       .map((file) => ({ ...file, ...origin }));
   });
-  return { kind: "map", list, isWhole: isWhole && state === "succeeded" };
+  return { kind: "map", list, isWhole: isWhole && map.state === "succeeded" && found.every(hasSucceeded) };
+}
+
+/** A map that has failed only in tasks which ran again lacks nothing. */
+function hasSucceeded({ array, tasks }: TasksOfArray): boolean {
+  return (
+    array.state === "succeeded" ||
+    tasks.every(({ state, member }) => state === "succeeded" && !member?.failedItems)
+  );
 }
 
 function isOutput({ path, size }: JobFile): boolean {
