@@ -1,17 +1,18 @@
 import { describe, expect, it } from "vitest";
 import { FairPool, ON_NOTICE, ON_TIMER } from "./cycle.fair-pool.fixture.ts";
 import { describeUnsavedWork } from "./explain/unsaved-work.ts";
+import type { JobSpec } from "../model/job/job.ts";
 import { mayBackfill, whyNeverPreempted } from "../state/protection.ts";
 import { testExit } from "../state/testing/cluster.fixture.ts";
 
 const ON_COPY = { code: { id: "0".repeat(64), bytes: 1, nodes: ["dev1"] } };
 const VOLUME = "$GPUMESH_MOUNT_ROOT/nfs/run";
-const entering = (folder) => ({
+const entering = (folder: string): Partial<JobSpec> => ({
   toolkit: { kind: "customToolkit", commandLine: `cd '${folder}' 2>/dev/null; train` },
 });
 
 /** A training of ada fills the pool, and has just declared a save when the turn of bob's short job comes. */
-function contest(spec, way, waiting = {}) {
+function contest(spec: Partial<JobSpec>, way: string, waiting: Partial<JobSpec> = {}) {
   const pool = new FairPool(1, 0);
   const training = pool.runOn("dev1", "ada", 8, {
     ...spec,
@@ -60,15 +61,17 @@ describe.each(["mark", "notice"])("a job that declares its saves by %s", (way) =
   it("is told of its loss if a higher priority takes its copy", () => {
     const { pool, training } = contest(ON_COPY, way, { priority: "high" });
     pool.after(0, "stay");
-    const stopped = { kind: "stopped", exits: [testExit(0, "stopped")], savers: "exited" };
+    const stopped = { kind: "stopped", exits: [testExit(0, "stopped")], savers: "exited" } as const;
     pool.must(pool.report(training, "dev1", stopped));
-    expect(pool.job(training).state.because).toMatch(/all 2m\w* of its work was lost.*--checkpoint/);
+    expect(pool.job(training).state).toMatchObject({
+      because: expect.stringMatching(/all 2m\w* of its work was lost.*--checkpoint/),
+    });
   });
 });
 
 it.each([
   ["in its checkpoint directory", {}, 1],
-  ["only beside its checkpoint directory", { isOnlyBeside: true }, 0],
+  ["only beside its checkpoint directory", { isOnlyBeside: true as const }, 0],
 ])("a job on a copy that marks a save %s is preempted so often: %j, %i", (_, step, stops) => {
   const { pool, training } = contest({ ...ON_COPY, ...ON_TIMER }, "snapshot");
   pool.save(training, step);
@@ -85,7 +88,7 @@ it("a job that saves on notice is preempted, although it has only unpacked its d
 
 it("a leader of the last release may still preempt a job on a copy, because all voters apply its log alike", () => {
   const { pool, training, short } = contest(ON_COPY, "notice");
-  const victims = [{ job: training, attempt: 1, rule: "shortJob" }];
+  const victims = [{ job: training, attempt: 1, rule: "shortJob" as const }];
   pool.must({ kind: "makeRoom", at: pool.now, job: short, victims, room: [], freeAt: null });
   expect(pool.where(training)).toBe("terminating");
 });
