@@ -13,7 +13,13 @@ import { shellWord } from "../model/text/shell-word.ts";
 export function listCheckpointWarnings(view: Pick<StateView, "nodes">, job: JobRecord): readonly string[] {
   const ofFolder = job.folderWarnings?.map(({ text }) => text) ?? [];
   const problems = describeProblem(job).split("\n");
-  return [...problems, describeSlowSave(job), describeShortNotice(view, job), ...ofFolder].filter(Boolean);
+  return [
+    ...problems,
+    describePartialCopy(job),
+    describeSlowSave(job),
+    describeShortNotice(view, job),
+    ...ofFolder,
+  ].filter(Boolean);
 }
 
 /** Why a restart of the job would lose work, or has lost some; empty if nothing is known. */
@@ -28,6 +34,11 @@ export function describeProblem(job: JobRecord): string {
   ]
     .filter(Boolean)
     .join("\n");
+}
+
+function describePartialCopy({ spec, steps }: JobRecord): string {
+  if (steps?.some(({ isPartial }) => isPartial) !== true) return "";
+  return `the job resumes without the files beside ${spec.checkpoint?.path}, because their only copy was on a lost node. If it needs them, cancel it, and resume job ${spec.resumes?.job} once that node is back`;
 }
 
 function describeOverlap(job: JobRecord): string {

@@ -11,7 +11,7 @@ export const LOAD_MS_MAX = 5 * 60_000;
 /**
  * The checkpoints that are kept once this one is replicated, in the order of `JobRecord.steps`: the newest two saves, the last declared
  * and the last finished one, the last one that was not forced, the last one from which the job has resumed well, the last one on which
- * it has failed, that of its resume test, the newest numbered one and the held ones, some that it has not used, and the newest weights that were passed over.
+ * it has failed, that of its resume test, the newest numbered one and the held ones, the last one with a partial copy, some that it has not used, and the newest weights that were passed over.
  */
 export function withCheckpoint(
   job: Pick<JobRecord, "state" | "steps" | "resumeTest" | "saveHolds">,
@@ -24,6 +24,9 @@ export function withCheckpoint(
   const all = [...(from?.snapshot === undefined ? others : withVerdict(others, from, "resumed")), step];
   const unused = all.filter(({ unusedBy }) => unusedBy !== undefined);
   const saves = all.filter((one) => isProgress(one) && one.verdict !== "skipped");
+  const copied = saves.findLast((one) =>
+    (one.directoryParts ?? one.parts).every(({ nodes }) => nodes.length > 1),
+  );
   const kept = [
     step,
     // The attempt may yet turn out not to use it.
@@ -33,6 +36,7 @@ export function withCheckpoint(
     all.find(({ name }) => name === job.resumeTest?.kept),
     all.findLast(({ saveNumber }) => saveNumber !== undefined),
     ...listHeldSaves(all, job.saveHolds),
+    copied?.directoryParts && copied,
     unused[0],
     ...unused.slice(-NEWEST_KEPT),
     ...pickSaves(saves, classifySave, "nodes").kept,

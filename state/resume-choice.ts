@@ -46,10 +46,13 @@ export function chooseCheckpoint(
   job: Pick<JobRecord, "steps">,
 ): CheckpointRecord | undefined {
   const steps = listCandidates(job).map((step) => locatedCheckpoint(view, step));
-  const isThere = (name: string): boolean => view.nodes.get(nodeId(name))?.state.kind === "ready";
-  const isUsable = ({ parts, verdict }: CheckpointRecord): boolean =>
-    verdict !== "skipped" && parts.every((part) => part.nodes.some(isThere));
-  return steps.findLast(isUsable) ?? steps.at(-1);
+  return steps.findLast((step) => isUsable(view, step)) ?? steps.at(-1);
+}
+
+/** Takes a checkpoint from `locatedCheckpoint`. */
+export function isUsable({ nodes }: Pick<StateView, "nodes">, { parts, verdict }: CheckpointRecord): boolean {
+  const isThere = (name: string): boolean => nodes.get(nodeId(name))?.state.kind === "ready";
+  return verdict !== "skipped" && parts.every((part) => part.nodes.some(isThere));
 }
 
 /**

@@ -6,6 +6,7 @@ import { formatInstant } from "../model/text/instant.ts";
 import { awaitsReports, listUnreported } from "./artifacts/awaited-reports.ts";
 import { retainedUntil } from "./artifacts/retention.ts";
 import type { StateView } from "./state-view.ts";
+import { choosePartialCopy } from "./partial-copy.ts";
 import { listCandidates } from "./resume-choice.ts";
 
 /** Why a job that is submitted at `at` (Unix ms) cannot have its inputs or its checkpoint; null if it can. */
@@ -19,7 +20,9 @@ export function missingSource(view: StateView, spec: JobSpec, at: number): strin
 export function inheritedCheckpoints(view: StateView, { resumes }: JobSpec): Pick<JobRecord, "steps"> {
   const job = resumes && view.job(resumes.job);
   if (job?.steps === undefined) return {};
-  return { steps: listCandidates(job, resumes?.attempt).map(inherit) };
+  const steps = listCandidates(job, resumes?.attempt).map(inherit);
+  const partial = choosePartialCopy(view, steps);
+  return { steps: partial ? [partial] : steps };
 }
 
 function inherit(checkpoint: CheckpointRecord): CheckpointRecord {

@@ -63,6 +63,10 @@ export interface CheckpointRecord {
    * Empty for a shared directory, which is not copied.
    */
   readonly parts: readonly Code[];
+  /** The partial copy: the same without the files beside the directory, if no other node had room for those. It counts as no copy of `parts`. */
+  readonly directoryParts?: readonly Code[];
+  /** It is the partial copy of the job that this one resumes. Only the state sets it. */
+  readonly isPartial?: true;
   readonly snapshot?: { readonly generation: number; readonly kind: (typeof SNAPSHOT_KINDS)[number] };
   /**
    * The time (Unix ms) of its mark, or of its save at SIGTERM. Read it with `declaredTime`. A later snapshot in which no other save
@@ -137,20 +141,23 @@ export type CheckpointChange =
   /** A node has a checkpoint that the state lacks after a restore or a recovery. */
   | { readonly kind: "adopted"; readonly step: CheckpointRecord; readonly ended?: EndedDetails };
 
+const storedParts = z
+  .array(
+    z.object({
+      id: z.string().regex(/^[0-9a-f]{64}$/),
+      bytes: count,
+      nodes: z.array(name).min(1).max(16),
+    }),
+  )
+  .max(GANG_NODES_MAX + 1);
+
 /** As a daemon reports it, and as an attempt's order has it. */
 export const checkpointRecord: z.ZodType<CheckpointRecord> = z.object({
   name,
   at: time,
   attempt: count,
-  parts: z
-    .array(
-      z.object({
-        id: z.string().regex(/^[0-9a-f]{64}$/),
-        bytes: count,
-        nodes: z.array(name).min(1).max(16),
-      }),
-    )
-    .max(GANG_NODES_MAX + 1),
+  parts: storedParts,
+  directoryParts: storedParts.exactOptional(),
   snapshot: z.object({ generation: count, kind: z.enum(SNAPSHOT_KINDS) }).exactOptional(),
   declaredAt: time.exactOptional(),
   onNotice: z.literal(true).exactOptional(),
@@ -176,6 +183,11 @@ export const checkpointRecord: z.ZodType<CheckpointRecord> = z.object({
 /** Each holder of a checkpoint keeps this beside it, for a mesh that has lost its state. */
 export const checkpointLabel = z.object({ job: z.int().min(1), step: checkpointRecord });
 export type CheckpointLabel = z.infer<typeof checkpointLabel>;
+
+/** All that nodes store for the checkpoint. */
+export function listStoredParts({ parts, directoryParts = [] }: CheckpointRecord): readonly Code[] {
+  return [...parts, ...directoryParts];
+}
 
 /** A named mark gives a `quiet` snapshot with `declaredAt`. */
 export function isMarked({ snapshot, declaredAt, declaredBy, onNotice }: CheckpointRecord): boolean {

@@ -593,6 +593,10 @@ interface CheckpointStatus__Output {
    * On shared storage: the job has reported its newest weights, and nodes check the upload of a resume against those.
    */
   'hasFileList'?: (boolean);
+  /**
+   * The reachable nodes of its partial copy, which lacks the files beside the directory. Only a job that resumes this one uses that.
+   */
+  'partialNodes': (string)[];
   '_copyMs'?: "copyMs";
   '_copiedBytes'?: "copiedBytes";
   '_copies'?: "copies";

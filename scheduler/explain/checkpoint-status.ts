@@ -28,6 +28,7 @@ export interface CheckpointStatus {
   readonly nodes?: string[];
   readonly lostNodes?: string[];
   readonly copies?: number;
+  readonly partialNodes?: string[];
   readonly resumableUntilMs?: number;
 }
 
@@ -58,6 +59,8 @@ export function checkpointStatus(view: StateView, job: JobRecord, now: number): 
   const holders = newest.parts.map((part) => located(view, part).nodes);
   const nodes = [...new Set(holders.flat())].toSorted();
   const isReachable = (name: string): boolean => view.nodes.get(nodeId(name))?.state.kind === "ready";
+  const copies = Math.min(nodes.length, ...holders.map((ofPart) => ofPart.filter(isReachable).length));
+  const partial = newest.directoryParts?.flatMap((part) => located(view, part).nodes.filter(isReachable));
   const canResume = spec.member === undefined && isTerminal(job.state) && !failsOnGuess(job);
   // On shared storage, later writes may be only logs.
   const markedAt = job.mark?.attempt === newest.attempt && !isDeclared(newest) ? job.mark.at : undefined;
@@ -71,7 +74,8 @@ export function checkpointStatus(view: StateView, job: JobRecord, now: number): 
     ...(newest.copy && { copyMs: newest.copy.ms, copiedBytes: newest.copy.bytes }),
     nodes,
     lostNodes: nodes.filter((name) => !isReachable(name)),
-    copies: Math.min(nodes.length, ...holders.map((ofPart) => ofPart.filter(isReachable).length)),
+    copies,
+    ...(partial && copies < 2 && { partialNodes: [...new Set(partial)].toSorted() }),
     resumableUntilMs: canResume ? Math.min(until, NO_EXPIRY) : 0,
   };
 }

@@ -9,6 +9,7 @@ import {
   type JobSpec,
   type JobSummary,
 } from "../../model/job/job.ts";
+import { listStoredParts } from "../../model/job/checkpoint.ts";
 import { resultsKey, type ResultPart } from "../../model/job/results.ts";
 import { hasTrialsLeft, sweepUploads, type Sweep } from "../../model/job/sweep.ts";
 import type { JobArray } from "../../model/job/job-array.ts";
@@ -226,7 +227,7 @@ export function* ofJob(view: StateView, job: JobSummary, now: number): Generator
   if (!isResumable) return;
   const last = lastCheckpoints(job);
   for (const step of steps.filter((one) => hasAll || last.has(one)).toReversed())
-    for (const part of step.parts) {
+    for (const part of listStoredParts(step)) {
       const content = { ...part, ...(step.snapshot !== undefined && { tree: true as const }) };
       const artifact = stored(content, "checkpoint", `the checkpoint of job ${id}`, {
         workspace: spec.workspace,

@@ -29,7 +29,13 @@ export function located<Content extends Code>(view: View, content: Content): Con
 }
 
 export function locatedCheckpoint(view: View, checkpoint: CheckpointRecord): CheckpointRecord {
-  return { ...checkpoint, parts: checkpoint.parts.map((part) => located(view, part)) };
+  const { parts, directoryParts } = checkpoint;
+  const locate = (part: Code): Code => located(view, part);
+  return {
+    ...checkpoint,
+    parts: parts.map(locate),
+    ...(directoryParts && { directoryParts: directoryParts.map(locate) }),
+  };
 }
 
 export function locatedSpec(view: View, spec: JobSpec): JobSpec {

@@ -1,6 +1,7 @@
 import type { ApplyResult, Command } from "../../model/command.ts";
 import { isDigest, parseLogsKey, type NoteCopies } from "../../model/copies.ts";
 import { nodeId, type NodeId } from "../../model/ids.ts";
+import { listStoredParts } from "../../model/job/checkpoint.ts";
 import type { Code } from "../../model/job/job.ts";
 import { storedContents } from "../../model/job/retention.ts";
 import { namedDigests } from "../files/file-records.ts";
@@ -76,7 +77,8 @@ function storedBy(command: Command): readonly Code[] {
   if (command.kind === "setDataSet" || command.kind === "noteDownload")
     return command.content === null ? [] : [command.content];
   if (command.kind !== "noteCheckpoint") return [];
-  return (command.change?.kind === "adopted" ? command.change.step : command.step)?.parts ?? [];
+  const step = command.change?.kind === "adopted" ? command.change.step : command.step;
+  return step === undefined ? [] : listStoredParts(step);
 }
 
 /** Further copies of a digest that has enough are only caches. */

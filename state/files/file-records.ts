@@ -3,6 +3,7 @@ import { findGroup, isExportOpen, type JobExport } from "../../model/job/export.
 import { isLive, type JobRecord, type JobSummary, type JobSpec } from "../../model/job/job.ts";
 import { resultsKey, type JobResults } from "../../model/job/results.ts";
 import type { Copies } from "../../model/copies.ts";
+import { listStoredParts } from "../../model/job/checkpoint.ts";
 import { storedContents } from "../../model/job/retention.ts";
 import { nameRepository } from "../../model/data/hub.ts";
 
@@ -151,7 +152,7 @@ export class FileRecords implements FileView {
 /** Of its uploads and checkpoints. */
 export function namedDigests(job: JobSummary | undefined): ReadonlySet<string> {
   if (job === undefined || job.removed !== undefined) return new Set();
-  const contents = [...storedContents(job.spec), ...(job.steps ?? []).flatMap(({ parts }) => parts)];
+  const contents = [...storedContents(job.spec), ...(job.steps ?? []).flatMap(listStoredParts)];
   return new Set(contents.map(({ id }) => id));
 }
 

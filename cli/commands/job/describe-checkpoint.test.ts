@@ -9,7 +9,15 @@ beforeEach(() => bench.begin());
 afterEach(() => bench.end());
 
 function restarted(fields: Partial<Job["checkpoint"]>, resumedFromMs = 0): Job {
-  const none = { savedAtMs: 0, whyNone: "", bytes: 0, nodes: [], lostNodes: [], resumableUntilMs: 0 };
+  const none = {
+    savedAtMs: 0,
+    whyNone: "",
+    bytes: 0,
+    nodes: [],
+    lostNodes: [],
+    partialNodes: [],
+    resumableUntilMs: 0,
+  };
   return job({
     checkpoint: { directory: "out", shared: false, problem: "", resumesJobId: 0, ...none, ...fields },
     attempts: [

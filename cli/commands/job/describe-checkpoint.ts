@@ -26,13 +26,17 @@ export function checkpointFacts(job: Job, now: number): Readonly<Record<string, 
 }
 
 function describeNewest(checkpoint: NonNullable<Job["checkpoint"]>, now: number): string {
-  const { directory, shared, savedAtMs, bytes, nodes, lostNodes, copies } = checkpoint;
+  const { directory, shared, savedAtMs, bytes, nodes, lostNodes, copies, partialNodes } = checkpoint;
   const observed = shared ? "last written" : "snapshot taken";
   const saved = `${directory}, ${checkpoint.declared ? "saved" : observed} ${span(now - savedAtMs)} ago (${instant(savedAtMs)})`;
   if (shared) return `${saved}, on shared storage, so not replicated`;
   const reachable = nodes.filter((name) => !lostNodes.includes(name));
   const lost = lostNodes.length === 0 ? "" : `; unreachable: ${listNodes(lostNodes)}`;
-  return `${saved}, ${formatBytes(bytes)}, ${describeCopies(copies)} on ${listNodes(reachable.length > 0 ? reachable : nodes)}${lost}`;
+  const partial =
+    partialNodes.length === 0
+      ? ""
+      : `; without the files beside it, ${directory} is ${partialNodes.length > 1 ? "replicated " : ""}on ${listNodes(partialNodes)}, for job rerun --resume`;
+  return `${saved}, ${formatBytes(bytes)}, ${describeCopies(copies)} on ${listNodes(reachable.length > 0 ? reachable : nodes)}${lost}${partial}`;
 }
 
 function describeOldSaves({ bytes, saveBytes }: NonNullable<Job["checkpoint"]>): string {

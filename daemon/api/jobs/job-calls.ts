@@ -35,6 +35,8 @@ import { withActivity } from "./job-activity.ts";
 import { presentArray, presentFolded } from "./present-array.ts";
 import { presentJob } from "./present-job.ts";
 import { presentWarnings } from "./present-warnings.ts";
+import type { CheckpointRecord } from "../../../model/job/checkpoint.ts";
+import { formatOf } from "../../../state/format.ts";
 import { isOver } from "../../../state/sweep-outcome.ts";
 import { findSweep, stopSweep } from "./sweep-calls.ts";
 import { withLiveReading } from "./present-trials.ts";
@@ -121,8 +123,16 @@ export async function noteCheckpoint(
   const step = request.stepJson === "" ? null : parseCheckpointRecord(request.stepJson);
   if (step?.kind === "malformed")
     throw new CallError(status.INVALID_ARGUMENT, `cannot parse the checkpoint record: ${step.reason}`);
-  await resultOf(storeOf(context).propose(step === null ? command : { ...command, step: step.value }));
+  const store = storeOf(context);
+  await resultOf(
+    store.propose(step === null ? command : { ...command, step: fitToFormat(store, step.value) }),
+  );
   return {};
+}
+
+function fitToFormat(store: Store, step: CheckpointRecord): CheckpointRecord {
+  const { directoryParts: _, ...whole } = step;
+  return formatOf(store.view()) >= 11 ? step : whole;
 }
 
 export async function getJob(context: ApiContext, request: GetJobRequest__Output): Promise<Job> {

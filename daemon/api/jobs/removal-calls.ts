@@ -16,6 +16,7 @@ import type { SettledJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/S
 import { workspaceOfJob } from "../../../scheduler/admission/workspaces.ts";
 import { seenBy, type Principal } from "../../../model/users/principal.ts";
 import { decideDeletion } from "../../../state/artifacts/gate.ts";
+import { listStoredParts } from "../../../model/job/checkpoint.ts";
 import { locatedCheckpoint } from "../../../state/artifacts/holders.ts";
 import { CatalogueLookup } from "../../../state/artifacts/lookup.ts";
 import { findSubmitter } from "../../../state/change-target.ts";
@@ -65,7 +66,7 @@ export async function removeJobs(
   const found = named.flatMap((job) => listRecords(store.view(), job));
   const nodes = nodesOf(store.view(), found);
   const parts = found.flatMap(({ steps = [] }) =>
-    steps.flatMap((step) => locatedCheckpoint(store.view(), step).parts),
+    steps.flatMap((step) => listStoredParts(locatedCheckpoint(store.view(), step))),
   );
   const treesOn = (node: string): string[] =>
     parts.flatMap((part) => (part.nodes.includes(node) ? part.id : [])).slice(0, TREES_MAX);

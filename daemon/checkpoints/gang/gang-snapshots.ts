@@ -5,6 +5,7 @@ import type { Logger } from "../../../runtime/logger.ts";
 import {
   NO_SAVE_BYTES_MAX,
   LARGE_SAVE_BYTES,
+  listStoredParts,
   SAVE_NAMES_MAX,
   savingNodes,
   type CheckpointRecord,
@@ -290,15 +291,36 @@ export class GangSnapshots {
     // If this fails, the nodes only keep their GPUs until the copies are made.
     this.#noteIfLast(plan, copied.signal).catch(() => undefined);
     const parts = await this.#replicate(replication, tree, description).finally(() => copied.abort());
-    const fault = plan.isRunning ? describeFaults(replication) : "";
 
+    const hasBeside = parts.reduce((sum, { bytes }) => sum + bytes, 0) > tree.bytes;
+    const directoryParts =
+      replication.wasRefused && hasBeside && tree.savedBytes > 0
+        ? await this.#copyDirectory(plan, captures, replication)
+        : undefined;
     const copy = this.#measureCopy(plan, captures);
-    const step = { ...description, parts, ...(copy && { copy }) };
+    const step = { ...description, parts, ...(directoryParts && { directoryParts }), ...(copy && { copy }) };
+    const fault = plan.isRunning ? describeFaults(replication) : "";
     const warning = holdWork(this.#saves) ? problem : this.#straySave || problem;
     await this.#commit(plan, step, fault || warning);
 
     if (this.#mayPrune(plan, step, tree)) await this.#prune(plan.generation, tree.leftovers);
     return true;
+  }
+
+  /** Makes a partial copy. A failure must not cost the whole checkpoint, whose warning names the cause. */
+  async #copyDirectory(
+    plan: SnapshotPlan,
+    captures: readonly DirectoryCapture[],
+    replication: PartReplication,
+  ): Promise<CheckpointRecord["directoryParts"]> {
+    try {
+      const tree = await this.#merge(plan, captures, { omitsBeside: true });
+      return tree === null ? undefined : await replication.replicatePartial(tree.parts, this.#manifests);
+    } catch (error) {
+      this.#signal.throwIfAborted();
+      replication.faults.push(errorMessage(error));
+      return undefined;
+    }
   }
 
   /** A stored snapshot has the last save if it was taken after the ranks' end, or if they end without a further change. */
@@ -406,6 +428,7 @@ export class GangSnapshots {
   async #merge(
     { decision, generation }: SnapshotPlan,
     captures: readonly DirectoryCapture[],
+    { omitsBeside } = { omitsBeside: false },
   ): Promise<MergedTree | null> {
     const { transfers, self } = this.#mesh;
     const context = { signal: this.#signal };
@@ -424,7 +447,7 @@ export class GangSnapshots {
       const marks = decision.at.includes("mark")
         ? { isSaving: captures.some(({ isSaving }) => isSaving) }
         : null;
-      return await this.#own.merge({ store: transfers.store, name, ids, marks });
+      return await this.#own.merge({ store: transfers.store, name, ids, marks, omitsBeside });
     } catch (error) {
       throw new Error(`node ${self} cannot collect the checkpoint: ${errorMessage(error)}`, { cause: error });
     }
@@ -614,6 +637,6 @@ function describeFaults({ faults }: PartReplication): string {
   return faults.length === 0 ? "" : `cannot replicate to any other node: ${[...new Set(faults)].join("; ")}`;
 }
 
-function copiesOfStep({ parts }: CheckpointRecord): readonly TreeCopy[] {
-  return parts.flatMap(({ id, nodes }) => nodes.map((node) => ({ id, node })));
+function copiesOfStep(step: CheckpointRecord): readonly TreeCopy[] {
+  return listStoredParts(step).flatMap(({ id, nodes }) => nodes.map((node) => ({ id, node })));
 }

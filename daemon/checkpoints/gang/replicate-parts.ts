@@ -1,7 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { setMaxListeners } from "node:events";
+import { status } from "@grpc/grpc-js";
 import type { TreeRequest } from "../../../proto/gen/gpumesh/v1/TreeRequest.ts";
-import { errorMessage } from "../../../runtime/errors.ts";
+import { errorMessage, hasErrorCode } from "../../../runtime/errors.ts";
 import { LARGE_SAVE_BYTES } from "../../../model/job/checkpoint.ts";
 import type { Code } from "../../../model/job/job.ts";
 import { callPeer } from "../../mesh/call-peer.ts";
@@ -33,6 +34,8 @@ export class PartReplication implements Disposable {
   readonly copies: TreeCopy[] = [];
   /** Of the parts that no partner has taken. */
   readonly faults: string[] = [];
+  /** A partner of such a part has answered, and could not store it. */
+  wasRefused = false;
   readonly #plan: ReplicationPlan;
   readonly #over = new AbortController();
   /** By the index of the followed node. */
@@ -89,6 +92,16 @@ export class PartReplication implements Disposable {
     return [await this.#replicate(first, labelJson), ...held];
   }
 
+  /** Stores and copies the parts of a partial copy, which gets no label. Undefined unless a partner has taken each. */
+  async replicatePartial(
+    parts: readonly CheckpointPart[],
+    manifests: string,
+  ): Promise<readonly Code[] | undefined> {
+    await this.store(parts, manifests);
+    const held = await Promise.all(parts.map((part) => this.#replicate(part, "")));
+    return held.every(({ nodes }) => nodes.length > 1) ? held : undefined;
+  }
+
   [Symbol.dispose](): void {
     this.#over.abort();
   }
@@ -98,7 +111,7 @@ export class PartReplication implements Disposable {
     const own = nodes[index] ?? self;
     if (labelJson !== "") await this.#ask(own, { id, labelJson });
     await this.#followers.get(index);
-    const faults: string[] = [];
+    const faults: unknown[] = [];
     for (const partner of partners[index] ?? [])
       try {
         await this.#keep(partner, {
@@ -110,9 +123,12 @@ export class PartReplication implements Disposable {
         });
         return { id, bytes, nodes: [own, partner] };
       } catch (error) {
-        faults.push(errorMessage(error));
+        faults.push(error);
       }
-    this.faults.push(...faults);
+    this.faults.push(...faults.map(errorMessage));
+    this.wasRefused ||= faults.some(
+      (fault) => fault instanceof Error && hasErrorCode(fault.cause, status.FAILED_PRECONDITION),
+    );
     return { id, bytes, nodes: [own] };
   }
 

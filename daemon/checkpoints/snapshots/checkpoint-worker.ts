@@ -3,6 +3,7 @@ import type { User } from "../../executor/run-as.ts";
 import { StoredTree } from "../../artifacts/trees/block-store.ts";
 import { actAs } from "../../artifacts/trees/rights.ts";
 import type { CallContext } from "../../workers/worker-calls.ts";
+import { isBeside } from "../beside/beside-paths.ts";
 import { DownloadedCheckpoint, type Download } from "../restoring/bucket-import.ts";
 import {
   CheckpointDirectory,
@@ -36,6 +37,8 @@ interface Merge {
   readonly ids: readonly string[];
   /** Set if they were taken at marks. */
   readonly marks: { readonly isSaving: boolean } | null;
+  /** For a partial copy. */
+  readonly omitsBeside: boolean;
 }
 
 /** `isUneven`: it lacks a save that only some nodes have finished. */
@@ -101,14 +104,17 @@ export const calls = {
   },
 
   /** Null if the nodes are at different saves. */
-  merge: ({ store, name, ids, marks }: Merge): MergedTree | null => {
+  merge: ({ store, name, ids, marks, omitsBeside }: Merge): MergedTree | null => {
     const tree = new StoredTree(store, name);
-    const sections = ids.length === 1 ? opened?.findSections(ids[0] ?? "") : undefined;
+    const sections = ids.length === 1 && !omitsBeside ? opened?.findSections(ids[0] ?? "") : undefined;
     if (sections !== undefined) return soleNode.convert(tree, sections);
     const nodes = ids.map((id) => Array.from(tree.entries<NodeEntry>(id), withoutSignature));
     const level = marks === null ? nodes : levelNodes(nodes, marks.isSaving);
     if (level === null) return null;
-    const split = splitIntoParts(tree, level);
+    const split = splitIntoParts(
+      tree,
+      omitsBeside ? level.map((entries) => entries.filter(({ path }) => !isBeside(path))) : level,
+    );
     const isUneven = level.some((entries, node) => entries.length !== nodes[node]?.length);
     return split && { ...split, ...compareNodes(level), isUneven };
   },

@@ -63,6 +63,10 @@ export interface CheckpointStatus {
    * On shared storage: the job has reported its newest weights, and nodes check the upload of a resume against those.
    */
   'hasFileList'?: (boolean);
+  /**
+   * The reachable nodes of its partial copy, which lacks the files beside the directory. Only a job that resumes this one uses that.
+   */
+  'partialNodes'?: (string)[];
   '_copyMs'?: "copyMs";
   '_copiedBytes'?: "copiedBytes";
   '_copies'?: "copies";
@@ -133,6 +137,10 @@ export interface CheckpointStatus__Output {
    * On shared storage: the job has reported its newest weights, and nodes check the upload of a resume against those.
    */
   'hasFileList'?: (boolean);
+  /**
+   * The reachable nodes of its partial copy, which lacks the files beside the directory. Only a job that resumes this one uses that.
+   */
+  'partialNodes': (string)[];
   '_copyMs'?: "copyMs";
   '_copiedBytes'?: "copiedBytes";
   '_copies'?: "copies";
