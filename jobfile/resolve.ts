@@ -81,6 +81,7 @@ function specOf(job: JobFile): JobSpec {
     toolkit,
     failFast: (job.failFast !== false && mayHideFailure(lines)) || undefined,
     detectBash: (job.detectBash !== false && hasBashLine(lines)) || undefined,
+    commandShell: given(job.detectBash, (isBash) => (isBash ? ("bash" as const) : ("sh" as const))),
     environment: job.env ?? [],
     ...foldersOf(job),
     secrets: given(job.secrets, keptSecrets),

@@ -179,7 +179,8 @@ const VALUES = {
   onPreempt: text,
   savesOnNotice: flag,
   failFast: flag,
-  detectBash: flag,
+  // For true, a printed job relies on the default that admission gives.
+  detectBash: oneOf(false),
   onTimeLimit: oneOf("fail", "requeue"),
   hangAfter: oneOf("never", "3m"),
   onHang: oneOf("report", "restart"),

@@ -1,7 +1,8 @@
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
-import { describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
 import { checkedLine, failFast } from "./fail-fast.ts";
+import { ALL_MACHINES, runLine, skipWithout } from "./run-line.fixture.ts";
 
 const CRASH = "sh -c 'exit 42'";
 
@@ -99,6 +100,20 @@ const PASSING = [
 ];
 
 const SHELLS = [["/bin/dash"], ["/bin/bash", "--posix"], ["/bin/busybox", "sh"]] as const;
+
+describe.for(ALL_MACHINES)("a new job on a machine %s", (machine) => {
+  beforeEach((context) => skipWithout(machine, context));
+
+  it.for(FAILING)("%j ends at the crash, with its exit code", (script) => {
+    expect(runLine(script, { machine })).toMatchObject({ status: 42, stdout: "" });
+  });
+
+  it.for(PASSING)("%j goes on, and names no step", (script) => {
+    const { stderr, ...end } = runLine(script, { machine });
+    expect(end).toEqual({ status: 0, stdout: "on\n" });
+    expect(stderr).not.toContain("gpumesh");
+  });
+});
 
 describe.for(SHELLS.filter(([path]) => existsSync(path)))("if /bin/sh is %s", ([program, ...words]) => {
   const run = (script: string, ...args: string[]) => {

@@ -14,10 +14,10 @@ import {
   type Statement,
   type SyntaxNode,
 } from "../model/command-line/shell-syntax.ts";
-import { runsInBash } from "../model/job/bash-lines.ts";
+import { runsInBash, type ShellChoice } from "../model/job/bash-lines.ts";
 import { OPTIONAL_DIRECTORY } from "../model/job/describe-command.ts";
 import type { JobSpec } from "../model/job/job.ts";
-import { inBash, quoteWord, userLine, withLateExitTrap } from "./shell.ts";
+import { CHECK_SUBSTITUTIONS, userLine } from "./shell.ts";
 
 /** The failure of these calls is an answer. */
 const CONDITION = /^(?:test|\[|command -v|which|type|grep)(?: |$)/;
@@ -71,17 +71,10 @@ const FUNCTIONS = {
   _gpumesh_result: 'set -- "${_gpumesh_code:-$?}"; _gpumesh_code=; return $1',
 };
 
-/**
- * Chooses a shell with `pipefail`, which the dash of Debian 12 lacks. With these options, bash reads no start-up file,
- * expands no braces, and has dash's `echo` and `set -e`.
- */
-const CHOOSE_SHELL = `if (set -o pipefail) 2>/dev/null; then _gpumesh_sh=/bin/sh; elif [ -x /bin/bash ]; then _gpumesh_sh='/bin/bash -p +B -O xpg_echo -O inherit_errexit'; else echo 'gpumesh: cannot notice a failure in a pipe, because /bin/sh lacks pipefail: install bash, or add --set failFast=false and remove any set -o pipefail' >&2; exit 127; fi`;
-
-/** Unlike dash, bash drops `set -e` inside `$(...)`. It has this option since version 4.4. */
-const CHECK_SUBSTITUTIONS = "shopt -s inherit_errexit 2>/dev/null; ";
+type Choices = ShellChoice & Pick<JobSpec, "failFast">;
 
 /** The job's command as the shell gets it. A single command gets no checks. */
-export function checkedLine(spec: Pick<JobSpec, "failFast" | "detectBash">, line: string): string {
+export function checkedLine(spec: Choices, line: string): string {
   const [entersFolder = ""] = OPTIONAL_DIRECTORY.exec(line) ?? [];
   const own = withPosixRedirects(line.slice(entersFolder.length));
   return entersFolder + (spec.failFast && hasSteps(own) ? failFast(own, spec) : userLine(spec, own));
@@ -106,7 +99,7 @@ function withPosixRedirects(script: string): string {
  * Makes a shell script end at its first failed step, with that step's exit code. Its lines keep their numbers. Pipes count
  * only with the job's `failFast`.
  */
-export function failFast(script: string, spec: Pick<JobSpec, "failFast" | "detectBash">): string {
+export function failFast(script: string, spec: Choices): string {
   const tree = parseShell(script);
   // The shell reports the error.
   if (tree.errors?.length) return userLine(spec, `set -e; ${script}`);
@@ -120,15 +113,10 @@ export function failFast(script: string, spec: Pick<JobSpec, "failFast" | "detec
   const functions = Object.entries(FUNCTIONS).map(([name, body]) =>
     calls(name) ? `${name}() { ${body}; }; ` : "",
   );
-  const checked = `${functions.join("")}set -e; ${withEdits(script, edits)}`;
-  const needsPipefail = calls("_gpumesh_pipe") || nodes.some(setsPipefail);
-  if (runsInBash(spec, script))
-    return inBash(
-      `${spec.failFast ? CHECK_SUBSTITUTIONS : ""}${checked}`,
-      needsPipefail ? CHOOSE_SHELL : undefined,
-    );
-  if (!needsPipefail) return checked;
-  return `${CHOOSE_SHELL}; exec $_gpumesh_sh -c ${quoteWord(withLateExitTrap(checked))} "$0" "$@"`;
+  const options = spec.failFast && runsInBash(spec, script) ? CHECK_SUBSTITUTIONS : "";
+  const start = options + functions.join("");
+  const checked = `${start}set -e; ${withEdits(script, edits)}`;
+  return userLine(spec, script, checked, calls("_gpumesh_pipe") || nodes.some(setsPipefail));
 }
 
 /** Finds the edits for all that `set -e` alone gets wrong (POSIX, "set"). */

@@ -28,8 +28,8 @@ export function programLine(input: LaunchInput, expander: Expander): ProgramLine
   if ("commandLine" in toolkit)
     return commandLine(input, checkedLine(input.spec, toolkit.commandLine), expander);
   const line = toolkitLine(input, toolkit, expander);
-  // Ray's line has the user's inside.
-  return line.kind === "refused" || toolkit.kind === "ray"
+  // Ray's line has the user's inside, and TensorFlow's still lacks its arguments.
+  return line.kind === "refused" || toolkit.kind === "ray" || toolkit.kind === "tensorFlow"
     ? line
     : { ...line, text: checkedLine(input.spec, line.text) };
 }

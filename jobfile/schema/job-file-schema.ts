@@ -455,7 +455,7 @@ const nativeOnlyShape = {
   detectBash: z
     .boolean("true or false")
     .describe(
-      "If true, a command or a `setup` with syntax that only bash has runs in bash. If false, only one that calls `source` does. All others run in `/bin/sh`. Default: true. See docs/reference/submitting.md.",
+      "If true, a command or a `setup` runs in bash wherever there is one. If false, it runs in `/bin/sh`, unless it calls `source`. Default: true. See docs/reference/submitting.md.",
     )
     .optional(),
   savesOnNotice: z

@@ -33,6 +33,23 @@ export function hasBashSyntax(text: string): boolean {
   return nodes.some((node) => isOnlyInBash(node) && !maybeText.has(node));
 }
 
+/**
+ * Whether bash would spoil what a POSIX shell gets right: it keeps variables for itself, `time` is its keyword, and an alias
+ * would not reach the lines of its group. At a syntax error bash would print the line, with the values of its variables.
+ *
+ * @param variables the names of those that the text gets from outside
+ */
+export function needsPosixShell(text: string, variables: readonly string[]): boolean {
+  const tree = parseShell(text);
+  const nodes = nodesOf(tree);
+  const assigned = nodes.flatMap((node) => (node.type === "Assignment" ? node.name : []));
+  return (
+    Boolean(tree.errors?.length) ||
+    nodes.some((node) => node.type === "Time" || callOf(node)[0] === "alias") ||
+    [...assigned, ...variables].some((name) => VARIABLE.test(name))
+  );
+}
+
 /** Of several values, `export` would keep only the last. */
 function mayTakeText([program = "", ...args]: readonly string[]): boolean {
   if (program === "export") return args.every((word) => /^\w+(?:=|$)/.test(word));

@@ -27,6 +27,7 @@ export const JOB_PROPERTIES = {
   },
   failFast: { shown: "translated", own: true },
   detectBash: { shown: "translated", own: true },
+  commandShell: { shown: "translated", own: true },
   nodeCount: { shown: "translated", kept: "always", own: true },
   // The scheduler learns from ended jobs how much of their time limits they use, and which GPUs they ask for.
   maxRunSeconds: { shown: "translated", kept: "until removal", poolDefaults: ["time"] },

@@ -290,6 +290,11 @@ const oneProgram = z.object({
   failFast: z.literal(true).exactOptional(),
   /** A line with syntax that only bash has runs in bash. Absent if `hasBashLine` is false. */
   detectBash: z.literal(true).exactOptional(),
+  /**
+   * The shell for all other lines, where the node has it. With this field, `failFast` also checks `wait` and names the failed
+   * step. Admission sets it. Absent in a job from before format 11 and in its reruns, which have /bin/sh.
+   */
+  commandShell: z.enum(["bash", "sh"]).exactOptional(),
   /** A command line that runs on each node before any rank starts. */
   preparation: text.exactOptional(),
   environment: listOf(namedValue),
@@ -454,6 +459,7 @@ export const componentProperties = oneProgram
     setup: true,
     failFast: true,
     detectBash: true,
+    commandShell: true,
     preparation: true,
     environment: true,
     secrets: true,

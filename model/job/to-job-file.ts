@@ -23,10 +23,11 @@ const TRANSLATIONS: {
   toolkit: (toolkit, spec) => ({
     ...describeStart(toolkit),
     failFast: !spec.failFast && mayHideFailure(spec) ? false : null,
-    detectBash: !spec.detectBash && hasBashLine(spec) ? false : null,
+    detectBash: spec.commandShell === "sh" || (!spec.detectBash && hasBashLine(spec)) ? false : null,
   }),
   failFast: () => ({}),
   detectBash: () => ({}),
+  commandShell: () => ({}),
   nodeCount: (nodes) => ({ nodes }),
   maxRunSeconds: (seconds) => ({ time: isoDuration(seconds) }),
   priority: (priority) => ({ priority: unless("normal", priority) }),

@@ -18,6 +18,7 @@ import {
 } from "../../model/users/confinement.ts";
 import { isConfined, type Principal } from "../../model/users/principal.ts";
 import type { StateView } from "../../state/state-view.ts";
+import { withCommandShell } from "./command-shell.ts";
 import { Demands } from "./demands.ts";
 import type { Input } from "./input-faults.ts";
 import {
@@ -163,7 +164,7 @@ export class Admission {
   #admit(asked: JobSpec, details: Details): Verdict {
     const submitter = this.#caller;
     const confined = this.#confine(
-      this.#withKeptCopy(withSharing(this.#view, asked, details.resumed)),
+      this.#withKeptCopy(withSharing(this.#view, withCommandShell(this.#view, asked), details.resumed)),
       submitter,
     );
     const spec = this.#withPersonalSecrets(confined, submitter, details.submittedAt);

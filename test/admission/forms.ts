@@ -241,6 +241,7 @@ export const FORMS: Readonly<Record<Exclude<keyof JobSpec, Derived | NeedsNode>,
   onPreempt: [{ file: { onPreempt: "save" } }],
   failFast: [{ file: { setup: "a | b" } }, { file: { setup: "a | b", failFast: true } }],
   detectBash: [{ file: { setup: "echo {a,b}" } }, { file: { setup: "echo {a,b}", detectBash: true } }],
+  commandShell: [{ file: { detectBash: false } }],
   savesOnNotice: [{ file: { savesOnNotice: true }, options: "--saves-on-notice" }],
   onTimeLimit: [
     { file: { checkpoint, onTimeLimit: "requeue" }, options: "--checkpoint out --on-time-limit requeue" },

@@ -120,7 +120,7 @@ const sessionLine = (commandLine?: string): string => `mkfifo ${PIPE} 2>/dev/nul
 exec 9>${PIPE}
 trap : INT
 export GPUMESH_EXEC="${SESSION_FOLDER}shell"
-${commandLine === undefined ? `PATH="${SHELL_COMMANDS}:$PATH" ${A_SHELL}` : `/bin/sh -c ${quoteWord(interruptibleLine(userLine({ detectBash: true }, commandLine)))}`} 9>&-
+${commandLine === undefined ? `PATH="${SHELL_COMMANDS}:$PATH" ${A_SHELL}` : `/bin/sh -c ${quoteWord(interruptibleLine(userLine({ detectBash: true, commandShell: "bash" }, commandLine)))}`} 9>&-
 code=$?
 echo ${commandLine === undefined ? "0" : '"$code"'} >&9
 exit "$code"`;

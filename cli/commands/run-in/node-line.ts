@@ -42,7 +42,7 @@ export function planLine(typed: string, variables: readonly NamedValue[]): NodeL
   return {
     commandLine: [
       ...variables.map(formatExport),
-      checkedLine({ failFast: true, detectBash: true }, line),
+      checkedLine({ failFast: true, detectBash: true, commandShell: "bash", environment: variables }, line),
     ].join("\n"),
     processesPerNode: (everyNode ?? deepspeed)?.processesPerNode ?? 0,
     onlyFirstNode: splitCommands(typed).some(({ program }) => STARTS_RANKS.test(program)),

@@ -40,7 +40,10 @@ it.each<[string, Partial<JobSpec>, string]>([
 });
 
 it.each([
-  ["torchrun --master_port 1 train.py", { commandLine: "torchrun train.py", onlyFirstNode: false }],
+  [
+    "torchrun --master_port 1 train.py",
+    { commandLine: expect.stringContaining("'torchrun train.py'"), onlyFirstNode: false },
+  ],
   [
     "deepspeed --num_gpus 2 a.py",
     { commandLine: expect.stringContaining("deepspeed.launcher"), processesPerNode: 2 },

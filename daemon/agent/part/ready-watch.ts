@@ -68,7 +68,8 @@ export class ReadyWatch {
     const exit = this.#server.exits.get(READY_COMMAND);
     if (exit?.code === 0 && exit.endedBy === "itself") return null;
     if (exit !== undefined) return `its ready command was ended with code ${exit.code}`;
-    const loop = `until /bin/sh -c ${quoteWord(userLine({ detectBash: true }, command))} >/dev/null 2>&1; do sleep 1; done`;
+    const line = userLine({ ...this.#server.entry.spec, detectBash: true }, command);
+    const loop = `until /bin/sh -c ${quoteWord(line)} >/dev/null 2>&1; do sleep 1; done`;
     return this.#server.runRemote(READY_COMMAND, loop).then(
       () => "its ready command has not succeeded",
       (error: unknown) => `its ready command cannot start: ${errorMessage(error)}`,

@@ -20,11 +20,15 @@ export function setupWords(
     imageId = "",
     setup = "",
     detectBash,
+    commandShell,
     environment,
     secrets = [],
     data = [],
     copiedFrom = "",
-  }: Pick<JobSpec, "setup" | "detectBash" | "environment" | "secrets" | "data" | "copiedFrom"> & {
+  }: Pick<
+    JobSpec,
+    "setup" | "detectBash" | "commandShell" | "environment" | "secrets" | "data" | "copiedFrom"
+  > & {
     readonly imageId?: string | undefined;
   },
   results: string,
@@ -38,7 +42,8 @@ export function setupWords(
   const versions = data.map(({ name, content, path = "" }) => `${dataVariable(name)} ${content?.id} ${path}`);
   const parsed = [words.join("\n"), opaque ?? "", fetches.map((fetch) => `${fetch}\n`).join("")];
   // What /bin/sh has made of the same text is another result.
-  const text = detectBash && hasBashSyntax(setup) ? `${setup}\n# bash` : setup;
+  const isForBash = commandShell === "bash" || (detectBash && hasBashSyntax(setup));
+  const text = isForBash ? `${setup}\n# bash` : setup;
   const inputs = [submit, imageId, text, ...parsed, variables, versions.join("\n"), copiedFrom];
   return ["/bin/sh", "-c", SCRIPT, "setup", results, attempt, request, ...inputs, ...own];
 }
