@@ -17,6 +17,7 @@ import {
 import { runsInBash, type ShellChoice } from "../model/job/bash-lines.ts";
 import { OPTIONAL_DIRECTORY } from "../model/job/describe-command.ts";
 import type { JobSpec } from "../model/job/job.ts";
+import { checkWait } from "./checked-wait.ts";
 import { CHECK_SUBSTITUTIONS, userLine } from "./shell.ts";
 
 /** The failure of these calls is an answer. */
@@ -113,9 +114,10 @@ export function failFast(script: string, spec: Choices): string {
   const functions = Object.entries(FUNCTIONS).map(([name, body]) =>
     calls(name) ? `${name}() { ${body}; }; ` : "",
   );
+  const wait = checkWait(spec.commandShell ? nodes : []);
   const options = spec.failFast && runsInBash(spec, script) ? CHECK_SUBSTITUTIONS : "";
-  const start = options + functions.join("");
-  const checked = `${start}set -e; ${withEdits(script, edits)}`;
+  const start = options + functions.join("") + wait.definitions;
+  const checked = `${start}set -e; ${withEdits(script, [...wait.edits, ...edits])}`;
   return userLine(spec, script, checked, calls("_gpumesh_pipe") || nodes.some(setsPipefail));
 }
 
