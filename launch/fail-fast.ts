@@ -18,6 +18,7 @@ import { runsInBash, type ShellChoice } from "../model/job/bash-lines.ts";
 import { OPTIONAL_DIRECTORY } from "../model/job/describe-command.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import { checkWait } from "./checked-wait.ts";
+import { nameSteps } from "./failed-step.ts";
 import { CHECK_SUBSTITUTIONS, userLine } from "./shell.ts";
 
 /** The failure of these calls is an answer. */
@@ -114,10 +115,11 @@ export function failFast(script: string, spec: Choices): string {
   const functions = Object.entries(FUNCTIONS).map(([name, body]) =>
     calls(name) ? `${name}() { ${body}; }; ` : "",
   );
+  const named = spec.commandShell ? nameSteps(script, tree, edits) : { definitions: "", edits };
   const wait = checkWait(spec.commandShell ? nodes : []);
   const options = spec.failFast && runsInBash(spec, script) ? CHECK_SUBSTITUTIONS : "";
-  const start = options + functions.join("") + wait.definitions;
-  const checked = `${start}set -e; ${withEdits(script, [...wait.edits, ...edits])}`;
+  const start = options + functions.join("") + wait.definitions + named.definitions;
+  const checked = `${start}set -e; ${withEdits(script, [...wait.edits, ...named.edits])}`;
   return userLine(spec, script, checked, calls("_gpumesh_pipe") || nodes.some(setsPipefail));
 }
 

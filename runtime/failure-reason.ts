@@ -1,5 +1,8 @@
+const FAILED_STEP = /^gpumesh: (the step ".*" in line \d+ failed; .*)/;
+
 /** Lines that follow the reason for a failure, and name none. */
 const CLOSING_LINES = [
+  FAILED_STEP,
   // apt 2.6 and dpkg 1.21
   /^E: (?:Unable to (?:acquire the dpkg|lock |fetch some|correct problems)|Sub-process|Couldn't find any package by)/,
   /^(?:[EW]: Some index files|N: |Errors were encountered while processing|Processing triggers)/,
@@ -32,4 +35,14 @@ export function findFailureReason(output: string): string | undefined {
 
 export function isClosingLine(line: string): boolean {
   return CLOSING_LINES.some((closing) => closing.test(line));
+}
+
+/** The last line of a job's command that a failed step has ended. */
+export function describeFailedStep(step: string, line: string): string {
+  return `gpumesh: the step "${step}" in line ${line} failed; to go on after it, end it with || true`;
+}
+
+/** The words of such a line for a reason; undefined for any other line. */
+export function readFailedStep(line: string): string | undefined {
+  return FAILED_STEP.exec(line)?.[1];
 }

@@ -185,3 +185,10 @@ it("passes over a tool's closing advice", () => {
     "cp: missing file operand",
   );
 });
+
+it("names the failed step, unless an exception says more", () => {
+  const step = 'the step "env | grep WANDB" in line 2 failed; to go on after it, end it with || true';
+  expect(causeIn(`gpumesh: ${step}\n`)).toBe(step);
+  expect(causeIn(`an earlier warning\ngpumesh: ${step}\n`)).toBe(`an earlier warning; ${step}`);
+  expect(causeIn(`${traceback}\ngpumesh: ${step}\n`)).toBe("ValueError: the shapes differ");
+});

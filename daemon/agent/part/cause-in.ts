@@ -1,4 +1,4 @@
-import { isClosingLine } from "../../../runtime/failure-reason.ts";
+import { isClosingLine, readFailedStep } from "../../../runtime/failure-reason.ts";
 
 /**
  * The last line of a Python traceback, which PyTorch begins with the rank, or what C++ prints for an uncaught
@@ -63,9 +63,12 @@ export function causeIn(text: string, signal: NodeJS.Signals | null = null): str
   const lastLine =
     lines.findLast((line) => line.startsWith("ERROR: ")) ??
     lines.findLast((line) => /\p{Letter}/u.test(line) && !isClosingLine(line)) ??
-    lines.findLast(isClosingLine);
+    lines.findLast((line) => isClosingLine(line) && readFailedStep(line) === undefined);
   const ended = signal === null ? undefined : `ended by ${signal}`;
-  return [ended, lastLine].filter((part) => part !== undefined).join(": ") || null;
+  const cause = [ended, lastLine].filter((part) => part !== undefined).join(": ");
+  // The last line may be that of an earlier step.
+  const step = lines.map(readFailedStep).findLast(Boolean);
+  return [cause, step].filter(Boolean).join("; ") || null;
 }
 
 /** The exception that a text ends with, if any. */
