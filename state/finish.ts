@@ -24,6 +24,7 @@ import type {
 import { beginIdleTime } from "./cloud/idle-cost.ts";
 import { charge, spentInAttempt } from "./fair-share.ts";
 import { formatOf } from "./format.ts";
+import { withTableWarning } from "./job-warnings.ts";
 import { goodputUntil } from "./goodput.ts";
 import { endOfBackoff, outageOf } from "./interruption.ts";
 import { partToBlame, stalledAtTimeLimit, vainLaunch } from "./outcome.ts";
@@ -109,7 +110,8 @@ function decideEnd(job: EndingJob, at: number) {
     fallback?.outcome ??
     stalledAtTimeLimit(job, next.attempt, next.outcome) ??
     withLoss(ended, next.outcome);
-  return { ended, noRankBegan, afterLaunch, failed, fallback, refusal, outcome };
+  const explained = withTableWarning(job, next.attempt.number, outcome);
+  return { ended, noRankBegan, afterLaunch, failed, fallback, refusal, outcome: explained };
 }
 
 /** Frees the attempt's resources, and adds it to the job's history. */

@@ -4,8 +4,8 @@ import { listCheckpointWarnings } from "./checkpoint-warnings.ts";
 import { listWarnings } from "./job-warnings.ts";
 import { runningJob } from "./testing/checkpoint.fixture.ts";
 
-function scenario() {
-  const { cluster, job } = runningJob({ maxRetries: 1 });
+function scenario(maxRetries = 1) {
+  const { cluster, job } = runningJob({ maxRetries });
   const warn = (kind: JobWarningKind, text: string, node = "dev1") =>
     cluster.apply({
       kind: "noteCheckpoint",
@@ -37,4 +37,16 @@ it("a warning stays in the next attempt, and an ended attempt adds none", () => 
   cluster.run(job, "dev1");
   warn("droppedSave", "late");
   expect(shown()).toEqual(["attempt 1 on dev1: a"]);
+});
+
+it("the reason of a failure names a table that the job has got only under numbers", () => {
+  const { cluster, job, warn } = scenario(0);
+  warn("emptyVolume", "a");
+  warn("numberedTables", "read results.*.csv");
+  cluster.exit(job, "dev1", 1);
+  cluster.stop(job);
+  expect(cluster.job(job).state).toHaveProperty(
+    "reason",
+    expect.stringMatching(/code 1; read results\.\*\.csv$/),
+  );
 });

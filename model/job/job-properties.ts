@@ -58,6 +58,7 @@ export const JOB_PROPERTIES = {
   // Later jobs find their chain by these.
   singleton: { shown: "as it is", kept: "until removal", mainOnly: true },
   orderOnly: { shown: "as it is", kept: "always", mainOnly: true },
+  mergesInputs: { shown: "never", mainOnly: true },
   follows: { shown: "never", kept: "always", mainOnly: true },
   rerunOf: { shown: "never", kept: "always", mainOnly: true },
 

@@ -408,6 +408,11 @@ const oneProgram = z.object({
   singleton: z.literal(true).exactOptional(),
   /** Its dependencies bring no files, except those of `inputsFrom` itself. */
   orderOnly: z.literal(true).exactOptional(),
+  /**
+   * It gets all versions of a table, and the later of its user's and a job's writes. `job://` gives its inherited files too.
+   * Admission sets it. Absent in a job from before format 11 and in its reruns.
+   */
+  mergesInputs: z.literal(true).exactOptional(),
   /** The first job or array that this one repeats, directly or through other reruns. */
   rerunOf: jobNumber.exactOptional(),
   /** The jobs, arrays and sweeps before it in its chain: see `withChain`. */

@@ -17,6 +17,7 @@ import { hasResults } from "../components.ts";
 import type { StateView } from "../state-view.ts";
 import { isSave } from "../checkpoints.ts";
 import { continuesFrom, findCut, listRepeated, listSources, type Source } from "./chains.ts";
+import { describePartialInputs } from "./partial-inputs.ts";
 import { jobOrTasks, resultParts } from "./results.ts";
 import { hasLeftFiles } from "../../model/job/last-run.ts";
 
@@ -60,6 +61,7 @@ export function locateInputs(
   );
   const wholes = Array.from(groups, ([job, ofWhole]) => ({ job, sources: ofWhole }));
   const missed = findMissed(view, reader, wholes);
+  const partial = spec.mergesInputs ? findPartial(view, reader, wholes, missed) : [];
   const resumed = new Map(sources.flatMap(({ job }) => listResumed(job)));
   // Without the newest files of its series, a singleton that has no save of its own would begin anew.
   // A node's loss excuses the files of the job that it has ended, so those of the last success are needed too.
@@ -80,6 +82,7 @@ export function locateInputs(
       isInherited: true as const,
       ...defined({ resumed: resumed.get(id) }),
       ...(missed[nth]?.length && { missed: indexSet(missed[nth]) }),
+      ...partial[nth],
     })),
     ...named.map((one) => toInput(view, spec, now, one)),
   ];
@@ -127,6 +130,29 @@ function findMissed(
   return missed;
 }
 
+/** For each of them, the earlier ones that its chain has only in part. */
+function findPartial(
+  view: StateView,
+  reader: Submission,
+  wholes: readonly Whole[],
+  missed: readonly (readonly number[])[],
+): readonly ReturnType<typeof describePartialInputs>[] {
+  const jobs = wholes.map(({ sources }) => sources.map(({ job }) => job));
+  const firstArray = jobs.findIndex(({ length }) => length > 1);
+  let hasAll = true;
+  return jobs.map(([first], nth) => {
+    const { id, spec } = first as JobSummary;
+    const isStraight =
+      hasAll && spec.follows?.some(({ job, byTask }) => job === wholes[nth - 1]?.job && !byTask);
+    const needsWalk = !isStraight && firstArray >= 0 && firstArray < nth;
+    const chain = needsWalk ? listFollowed(view, reader, [{ job: id }]) : [];
+    const got = new Set(chain.map(({ job }) => job.id));
+    const partial = describePartialInputs(first as JobSummary, needsWalk ? jobs.slice(0, nth) : [], got);
+    hasAll = missed[nth]?.length === 0 && (partial.gotByTask ?? partial.missedTasks) === undefined;
+    return partial;
+  });
+}
+
 /**
  * It has no parts if the results of any of these jobs are gone.
  *
@@ -143,7 +169,8 @@ function toInput(
   const delivering = dropRepeated(view, ids).filter((id) => id === job || !isAllowedFailure(view, id));
   const tasks = delivering.map((id) => {
     const { spec } = view.job(id) ?? {};
-    const index = spec?.member && spec.member.array !== job && spec.items && { index: spec.member.index };
+    const needsIndex = reader.mergesInputs ?? (spec?.member?.array !== job && spec?.items);
+    const index = spec?.member && needsIndex && { index: spec.member.index };
     const isNamed = reader.inputsFrom?.some((one) => one === id || one === spec?.member?.array);
     const source = isNamed ? undefined : inherited.get(id);
     const hasFiles = (part: ResultPart): boolean =>
@@ -166,7 +193,9 @@ function toInput(
     ...(mayBeEdited && {
       hasOlderUpload: true,
       ...(code === undefined ? { submittedAt: copied.at } : { uploadedAt: copied.at }),
+      ...(reader.mergesInputs && defined({ editedUntil: reader.copied?.at })),
     }),
+    ...(reader.mergesInputs && { numbersTables: true }),
     ...(items && { batch: items.batch }),
   };
 }
