@@ -11,6 +11,19 @@ import { jobDocument, type RunFlags } from "./run.ts";
 const deepspeed = { script: "t.py", arguments: "" };
 
 describe("the job of a command line", () => {
+  it.each([
+    [["python3", "train.py", "lr=0.1"], "python3"],
+    [["./train.py"], "train-py"],
+    [["runs/lr=0.1/eval.sh --fast"], "eval-sh"],
+    [["cd src && A=1 make"], "cd"],
+    [["HF_TOKEN=hf_madeup1", "A=b c", "sh", "train.sh"], "sh"],
+    [["HF_TOKEN=hf_madeup1 A='b c' sh train.sh"], "sh"],
+    [["A=$(cat key); (B=2 /bin/sh train.sh)"], "sh"],
+    [["A=1"], "job"],
+  ])("of %j is named %s, after its program", (words, name) => {
+    expect(jobDocument({}, words)).toMatchObject({ name });
+  });
+
   it("is a native job file with only what the options ask for", () => {
     expect(jobDocument({}, ["hostname"])).toEqual({
       name: "hostname",

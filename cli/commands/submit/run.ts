@@ -48,6 +48,8 @@ import { resolveResumeFlags } from "./resume-from.ts";
 import { prepareSubmission, submitPrepared } from "./submission.ts";
 import { faultsOfOptions } from "./typed-options.ts";
 import { wholeNumber } from "../whole-number.ts";
+import { defaultName } from "../../../model/job/default-name.ts";
+import { ASSIGNMENT } from "../../../model/command-line/assignments.ts";
 
 export interface RunFlags extends JobFlags, SweepFlags, DownloadFlags {
   readonly pty?: true;
@@ -92,7 +94,7 @@ export function addRunCommand(program: Command, bind: Bind): void {
         note(cli, `warning: ${optionFor(name)} has no effect with --pty: remove one of the two`);
       const { openShell } = await import("../job/shell-job.ts");
       const used = Object.entries(options).filter(([name]) => !UNUSED_WITH_PTY.some((one) => one === name));
-      const own = { name: nameOf(words[0] ?? ""), output: options.output, ...Object.fromEntries(used) };
+      const own = { name: programName(words), output: options.output, ...Object.fromEntries(used) };
       return openShell(cli, own, {}, commandLineOf(words));
     }
     const sweep = parseSweepOptions(options);
@@ -184,7 +186,7 @@ export function jobDocument(typed: RunFlags, words: readonly string[]): Entries 
     const both = `--nodes ${flags.nodes} and ${nodes.option}=${nodes.count}`;
     throw new CliError(`${both}: give one of the two`, EXIT.usage);
   }
-  const job = { name: nameOf(words[0] ?? ""), ...defined({ array: flags.array }), ...block };
+  const job = { name: programName(words), ...defined({ array: flags.array }), ...block };
   // With `--param`, the limit is the sweep's.
   const own = defined({ nodes: nodes?.count, maxFailures: flags.param ? undefined : maxFailures });
   return overlayOptions(job, { ...flags, ...own });
@@ -205,9 +207,7 @@ function blockOf(flags: RunFlags, commandLine: string): LaunchOfLine {
   return launch;
 }
 
-/** The program's name as a job's name: letters, digits, "-" and "_". */
-function nameOf(word: string): string {
-  const program = word.trim().split(/\s/, 1)[0]?.split("/").at(-1) ?? "";
-  const name = program.replaceAll(/[^-\w]+/g, "-").slice(0, 64);
-  return name === "" || name === "-" ? "job" : name;
+/** Quotes would become part of the name. */
+function programName(words: readonly string[]): string {
+  return defaultName(words.find((word) => words.length === 1 || !ASSIGNMENT.test(word)) ?? "");
 }
