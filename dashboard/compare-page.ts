@@ -12,6 +12,7 @@ import { metricChart } from "./metric-chart.ts";
 import { param } from "./route.ts";
 import { table } from "./table.ts";
 import { span } from "./words.ts";
+import { STARS } from "../model/command-line/assignments.ts";
 
 export const COMPARE_PLACE = "#/compare";
 
@@ -85,7 +86,8 @@ function differencesView(jobs: readonly Job[]): ComponentChild {
   const all = jobs.map(listProperties);
   const valuesFor = (name: string): readonly string[] => all.map((properties) => properties.get(name) ?? "");
   const names = [...new Set(all.flatMap((properties) => [...properties.keys()]))].filter(
-    (name) => name === "Command" || new Set(valuesFor(name)).size > 1,
+    // Masked values may differ.
+    (name) => name === "Command" || valuesFor(name).includes(STARS) || new Set(valuesFor(name)).size > 1,
   );
   const columns = jobs.map((job, nth) => ({
     title: labelOf(job),

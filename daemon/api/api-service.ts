@@ -139,7 +139,7 @@ export function apiService(options: ApiOptions): ApiHandlers {
         const calls = ownCalls();
         if (calls !== null) {
           await authorizeRequest(options, user, "WatchJob", call.request);
-          return calls.watchJob(options, call);
+          return calls.watchJob(options, call, user);
         }
         return forwarder.stream(call, user, (api, metadata) => api.watchJob(call.request, metadata));
       }),

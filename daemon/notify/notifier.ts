@@ -5,6 +5,7 @@ import { SUBSCRIPTION_OWNER, unsealInMesh } from "../security/sealing.ts";
 import type { EventTrail } from "../state-store/event-trail.ts";
 import type { Store } from "../state-store/store.ts";
 import { messageFor, type Message } from "./message.ts";
+import { toPublicEvent } from "../../state/events/public-event.ts";
 
 /** Sends a message to a place: a URL, an address or a command line. Rejects with the reason, without secrets. */
 export type Deliver = (
@@ -36,10 +37,11 @@ export function startNotifier({ store, events, deliver, now, log }: NotifierOpti
     const { name, way, sealed } = subscription;
     const { mesh } = store.view();
     const place = unsealInMesh(mesh, { owner: SUBSCRIPTION_OWNER, name }, sealed);
+    const shown = message.events.map((event) => toPublicEvent(store.view(), event));
     const failure = await (
       place === null
         ? Promise.reject(new Error("add it again"))
-        : deliver(way, place, { ...message, mesh: mesh?.id ?? "" })
+        : deliver(way, place, { ...message, events: shown, mesh: mesh?.id ?? "" })
     ).then(
       () => null,
       (error: unknown) => errorMessage(error),

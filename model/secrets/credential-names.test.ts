@@ -12,7 +12,7 @@ test("counts, paths, switches, parameters and a model's tokens do not", () => {
   const names = `MAX_TOKENS TOKENIZERS_PARALLELISM PARAM_TOKEN PARAM_API_KEY HF_TOKEN_PATH PASSWORD_FILE EOS_TOKEN PATH
     PAD_TOKEN_ID USE_AUTH_TOKEN SORT_KEY MONKEY KEY_DIM GOOGLE_APPLICATION_CREDENTIALS HF_HUB_DISABLE_IMPLICIT_TOKEN _
     NUM_PASS FORWARD_PASS SECOND_PASS LOW_PASS PASS FORMAT_STRING`;
-  expect(names.split(/\s+/).filter(looksLikeCredential)).toEqual([]);
+  expect(names.split(/\s+/).filter((name) => looksLikeCredential(name))).toEqual([]);
 });
 
 test("the keys of an API are credentials, however short their values are", () => {

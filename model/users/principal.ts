@@ -83,6 +83,11 @@ export function seenBy({ workspace: only }: Access): (workspace: string | undefi
   return (workspace) => only === undefined || workspace === undefined || workspace === only;
 }
 
+/** Whether the user gets the uploads and the variables of that submitter's jobs. An operator may run commands in any job. */
+export function mayLookInto(user: Principal, submitter: string | undefined): boolean {
+  return user.name === submitter || mayDo(user.role, "operator");
+}
+
 /** Why `ownJobsOnly` keeps the principal from changing this thing of `owner`; null if it does not. */
 export function whyNotOwn(
   mesh: KnownUsers | null,

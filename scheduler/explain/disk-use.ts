@@ -3,6 +3,8 @@ import { span } from "../../model/text/span.ts";
 import { holdersOf, type Artifact, type ArtifactKind } from "../../state/artifacts/catalogue.ts";
 import type { StateView } from "../../state/state-view.ts";
 import type { Visibility } from "../../state/visibility.ts";
+import { publicName } from "../../model/job/default-name.ts";
+import type { JobSummary } from "../../model/job/job.ts";
 
 const NODES_ASKED_MAX = 64;
 const JOBS_NAMED_MAX = 20;
@@ -118,7 +120,7 @@ export class DiskSurvey {
           return {
             ...share,
             jobId: Number(share.name),
-            name: job?.spec.name ?? "",
+            name: job ? publicName(job.spec) : "",
             user: job?.submittedBy ?? "",
           };
         }),
@@ -158,11 +160,7 @@ export class DiskSurvey {
     return { node, kind, bytes, job: job && id, user: shownUser, workspace: workspace ?? "" };
   }
 
-  #findJob(
-    id: number,
-  ):
-    | { readonly spec: { readonly name: string; readonly workspace: string }; readonly submittedBy: string }
-    | undefined {
+  #findJob(id: number): Pick<JobSummary, "spec" | "submittedBy"> | undefined {
     return this.#view.job(jobId(id)) ?? this.#view.array(jobId(id));
   }
 }

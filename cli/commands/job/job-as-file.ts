@@ -3,6 +3,8 @@ import type { JobSpec } from "../../../model/job/job.ts";
 import type { JobDefaults } from "../../../model/pool/pool-rules.ts";
 import type { Job, Mesh } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
+import { STARS } from "../../../model/command-line/assignments.ts";
+import { hideVariables } from "../../../model/secrets/hidden-variables.ts";
 
 /** The text of `job show -o yaml`. */
 export function describeAsFile(mesh: Mesh, job: Job): Promise<string> {
@@ -32,5 +34,19 @@ export async function printAsFile(
     ]),
   );
   const array = tasks?.atOnce ? `${tasks.indexes}%${tasks.atOnce}` : tasks?.indexes;
-  return printJob(spec, { array, poolDefaults: otherDefaults[spec.pool] ?? {}, otherDefaults });
+  const surroundings = { array, poolDefaults: otherDefaults[spec.pool] ?? {}, otherDefaults };
+  return printJob(askForMaskedValues(spec), surroundings);
+}
+
+/** A copy of another user's job must not run with stars as its values. It takes them from its submitter, or fails. */
+function askForMaskedValues(spec: JobSpec): JobSpec {
+  const named = hideVariables(
+    spec,
+    ({ value }) => value === STARS,
+    () => "",
+  );
+  const assigned = new RegExp(String.raw`\b(\w+)=${RegExp.escape(STARS)}(?!\*)`, "g");
+  return JSON.parse(JSON.stringify(named), (_, value: unknown) =>
+    typeof value === "string" ? value.replaceAll(assigned, "$1=$${$1:?}") : value,
+  ) as JobSpec;
 }

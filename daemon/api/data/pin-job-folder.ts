@@ -20,14 +20,14 @@ import {
 } from "../../../model/job/job.ts";
 import { namesOne, parseJobWord } from "../../../model/job/selection/job-word.ts";
 import { groupValues } from "../../../model/secrets/file-rule.ts";
-import type { Principal } from "../../../model/users/principal.ts";
+import { mayLookInto, type Principal } from "../../../model/users/principal.ts";
 import type { CopyJobFolderReply__Output } from "../../../proto/gen/gpumesh/v1/CopyJobFolderReply.ts";
 import type { CopyJobFolderRequest } from "../../../proto/gen/gpumesh/v1/CopyJobFolderRequest.ts";
 import type { JobFolderPart } from "../../../proto/gen/gpumesh/v1/JobFolderPart.ts";
 import type { StateView } from "../../../state/state-view.ts";
 import { CallError, callErrorOf } from "../../mesh/call-error.ts";
 import { freshStore, storeOf, type ApiContext } from "../api-context.ts";
-import { loadMaskedValues, mayGetUploads } from "../jobs/job-reader.ts";
+import { loadMaskedValues } from "../jobs/job-reader.ts";
 import { relayFirst, sourceAt } from "../jobs/relay-first.ts";
 import { selectJobs } from "../jobs/selection-calls.ts";
 import { authorizeRequest } from "../middleware/workspace-scope.ts";
@@ -94,7 +94,7 @@ async function orderCopy(
     ...defined({ checkpoint: located.checkpoint }),
   });
   const origin = { job: job.id, source: title, ...(hasSecrets && { hasSecrets }) };
-  const writtenOnly = !mayGetUploads(user, job.submittedBy);
+  const writtenOnly = !mayLookInto(user, job.submittedBy);
   const request = {
     parts: located.parts.map((part) => withWrittenOnly(part, writtenOnly)),
     paths: [...located.paths],

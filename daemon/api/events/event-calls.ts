@@ -7,6 +7,7 @@ import { Visibility } from "../../../state/visibility.ts";
 import type { EventTrail } from "../../state-store/event-trail.ts";
 import type { ApiContext } from "../api-context.ts";
 import { freshStore } from "../api-context.ts";
+import { toPublicEvent } from "../../../state/events/public-event.ts";
 
 const EVENTS_MAX = 1_000;
 
@@ -23,7 +24,7 @@ export const listEventsOf =
     const found = withoutHiddenNodes(all, Visibility.forUser(view, user)).filter(
       (event) => isSeen(event.workspace) && isWanted(event, request),
     );
-    return pageOfEvents(found, request, all.at(-1)?.id ?? "");
+    return pageOfEvents(found, request, all.at(-1)?.id ?? "", (event) => toPublicEvent(view, event));
   };
 
 /** A follower gives `after` and no limit. It gets the oldest events, so that it misses none when many come at once. */
@@ -31,12 +32,16 @@ export function pageOfEvents(
   found: readonly MeshEvent[],
   { after, limit }: Pick<ListEventsRequest__Output, "after" | "limit">,
   newest: string,
+  show = (event: MeshEvent): MeshEvent => event,
 ): ListEventsReply {
   if (after === "" || limit > 0) {
     const count = limit > 0 ? Math.min(limit, EVENTS_MAX) : EVENTS_MAX;
-    return { events: found.slice(-count).map(present), newest };
+    return { events: found.slice(-count).map(show).map(present), newest };
   }
-  return { events: found.slice(0, EVENTS_MAX).map(present), newest: found[EVENTS_MAX - 1]?.id ?? newest };
+  return {
+    events: found.slice(0, EVENTS_MAX).map(show).map(present),
+    newest: found[EVENTS_MAX - 1]?.id ?? newest,
+  };
 }
 
 /** Events outlast machines and pools, so the events themselves must tell whose machine a node was. */

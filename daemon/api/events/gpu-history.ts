@@ -6,6 +6,9 @@ import { activeAttempt } from "../../../model/job/job.ts";
 import { gpuIndexesOn } from "../../../state/nodes/held-gpus.ts";
 import type { StateView } from "../../../state/state-view.ts";
 import { mainId } from "../../../model/job/components.ts";
+import { publicName } from "../../../model/job/default-name.ts";
+import { given } from "../../../model/defined.ts";
+import { toPublicEvent } from "../../../state/events/public-event.ts";
 
 const ALLOCATIONS_MAX = 2_000;
 
@@ -36,7 +39,7 @@ function* present(view: StateView, { nodes, isSeen }: Query): Generator<GpuAlloc
       const fromMs = activeAttempt(job)?.placedAt ?? 0;
       yield {
         jobId: mainId(job),
-        name: job.spec.name,
+        name: publicName(job.spec),
         user: job.submittedBy,
         node,
         gpuIndexes,
@@ -47,11 +50,12 @@ function* present(view: StateView, { nodes, isSeen }: Query): Generator<GpuAlloc
 }
 
 function* past(view: StateView, events: readonly MeshEvent[], query: Query): Generator<GpuAllocation> {
-  for (const { at, job: jobId, user = "", workspace, nodes = [], released, text } of events.toReversed()) {
+  for (const event of events.toReversed()) {
+    const { at, job: jobId, user = "", workspace, nodes = [], released } = event;
     if (jobId === undefined || released === undefined || at < query.fromMs || !query.isSeen(workspace))
       continue;
-    const name = view.jobs.get(jobId)?.spec.name ?? "";
-    const ending = released.outcome && { outcome: released.outcome, reason: text };
+    const name = given(view.jobs.get(jobId)?.spec, publicName) ?? "";
+    const ending = released.outcome && { outcome: released.outcome, reason: toPublicEvent(view, event).text };
     for (const [place, node] of nodes.entries())
       if (query.nodes.has(node)) {
         const gpuIndexes = [...(released.gpus[place] ?? [])];

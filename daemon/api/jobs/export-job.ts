@@ -9,7 +9,7 @@ import { jobId } from "../../../model/ids.ts";
 import { toExportFile, type ExportTarget } from "../../../model/job/export.ts";
 import type { JobRecord } from "../../../model/job/job.ts";
 import { lookUpDefaults } from "../../../model/pool/pool-rules.ts";
-import type { Principal } from "../../../model/users/principal.ts";
+import { mayLookInto, type Principal } from "../../../model/users/principal.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { ownerOfJob } from "../../security/sealing.ts";
 import type { Store } from "../../state-store/store.ts";
@@ -18,7 +18,7 @@ import { Admitter } from "./admit.ts";
 import { sampleTrials, unwrap } from "./change-job.ts";
 import { ExportCheck } from "./export-check.ts";
 import { findAny } from "./find-job.ts";
-import { mayGetUploads, mayHoldSecrets } from "./job-reader.ts";
+import { mayHoldSecrets } from "./job-reader.ts";
 import { withSecrets } from "./job-secrets.ts";
 
 export async function exportJob(
@@ -43,7 +43,7 @@ async function admitTarget(context: ApiContext, request: ExportJobRequest__Outpu
   const { requestId, spec, submittedBy } = await loadSample(storeOf(context), request.jobId);
   const hidden =
     (submittedBy !== by.name && (await mayHoldSecrets(storeOf(context), request.jobId, spec)) && "secrets") ||
-    (!mayGetUploads(by, submittedBy) && spec.code && "uploaded files");
+    (!mayLookInto(by, submittedBy) && spec.code && "uploaded files");
   if (hidden)
     throw new CallError(
       status.PERMISSION_DENIED,

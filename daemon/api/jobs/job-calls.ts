@@ -12,7 +12,7 @@ import { matchNames } from "../../../model/job/selection/job-word.ts";
 import { withIdleTime, type Goodput } from "../../../model/metrics/goodput.ts";
 import { parseCheckpointRecord } from "../../../model/schemas.ts";
 import { lastMemberId, memberId, type JobArray } from "../../../model/job/job-array.ts";
-import { isLive, type SpecSummary, type JobSummary } from "../../../model/job/job.ts";
+import { isLive, type JobSummary } from "../../../model/job/job.ts";
 import type { CancelJobReply } from "../../../proto/gen/gpumesh/v1/CancelJobReply.ts";
 import type { CancelJobRequest__Output } from "../../../proto/gen/gpumesh/v1/CancelJobRequest.ts";
 import type { CancelPlan } from "../../../proto/gen/gpumesh/v1/CancelPlan.ts";
@@ -45,6 +45,9 @@ import { presentComponents } from "./present-components.ts";
 import { awaitsDownload } from "../../../model/data/hub.ts";
 import { withDownloadStatus } from "./present-prefetch.ts";
 import { TURN_MS_MAX, findAny, findArray, stateOf, isListedAlone } from "./find-job.ts";
+import { asSeenBy, nameSeenBy } from "../../../model/secrets/values-of-others.ts";
+import { loadShownCommand } from "./shown-command.ts";
+import { STARS } from "../../../model/command-line/assignments.ts";
 
 type StateView = ReturnType<Store["view"]>;
 
@@ -135,19 +138,23 @@ function fitToFormat(store: Store, step: CheckpointRecord): CheckpointRecord {
   return formatOf(store.view()) >= 11 ? step : whole;
 }
 
-export async function getJob(context: ApiContext, request: GetJobRequest__Output): Promise<Job> {
+export async function getJob(
+  context: ApiContext,
+  request: GetJobRequest__Output,
+  user?: Principal,
+): Promise<Job> {
   const store = await freshStore(context);
   const found = findAny(store, request.jobId);
   const unsaved = defined({
     unsavedWork: describeUnsavedWork(listActive(store.view(), found.id), context.now()),
   });
-  if ("together" in found) return { ...presentAny(store.view(), found, context), ...unsaved };
+  if ("together" in found) return { ...presentAny(store.view(), found, context, { user }), ...unsaved };
   const job = (await store.wholeJob(found)) ?? found;
   const { evictions, ranMs } = pastOfPool(store.view(), job, context.now());
   const { userIsolation, ownJobsOnly } = store.view().mesh ?? {};
   const isolated = job.state.kind === "running" && (userIsolation === true || ownJobsOnly === true);
   return {
-    ...presentAny(store.view(), job, context),
+    ...presentAny(store.view(), job, context, { user }),
     ...unsaved,
     poolEvictions: evictions,
     poolRanMs: ranMs,
@@ -168,13 +175,19 @@ export async function listJobs(
   const view = store.view();
   const isSeen = seenBy(user);
   const limit = Math.min(request.limit > 0 ? request.limit : JOBS_LISTED_MAX, JOBS_LISTED_MAX);
-  const matches = jobMatcher(view, request);
+  const matches = jobMatcher(view, request, user);
+  const text = foldText(request.filter?.command ?? "");
+  const hasText = (command: string): boolean => foldCommand(command).includes(text);
+  const showsText = async (one: JobSummary | JobArray): Promise<boolean> =>
+    hasText(await loadShownCommand(store, user, one, hasText));
   const isListed = (one: JobSummary | JobArray): boolean => isSeen(one.spec.workspace) && matches(one);
   const { placesBelow, at } = rangeOf(view, request);
   const isFirst = request.cursor === 0;
   const jobs: Job[] = [];
   const folds = isFirst && request.fold === true && request.arrayId !== 0;
-  const folded = folds ? presentFolded(view, findArray(view, request.arrayId), isListed, context.now()) : [];
+  const array = folds && findArray(view, request.arrayId);
+  const folded =
+    array && (await showsText(array)) ? presentFolded(view, array, isListed, context.now(), user) : [];
   let [bytes, more, last] = [Buffer.byteLength(JSON.stringify(folded)), 0, 0];
   let turnEnds = performance.now() + TURN_MS_MAX;
   for (const place of placesBelow(isFirst ? Infinity : request.cursor)) {
@@ -184,10 +197,10 @@ export async function listJobs(
     }
     if (call?.cancelled === true) throw new CallError(status.CANCELLED, "the caller has left");
     const one = at(place);
-    if (one === undefined || !isListed(one)) continue;
+    if (one === undefined || !isListed(one) || (text !== "" && !(await showsText(one)))) continue;
     if (more === 0 && jobs.length < limit) {
       const whole = "together" in one ? one : ((await store.wholeJob(one)) ?? one);
-      const job = presentAny(view, whole, context, request.withoutSpec);
+      const job = presentAny(view, whole, context, { user, withoutSpec: request.withoutSpec === true });
       const listed: Job = { ...job, wait: job.wait ? { ...job.wait, nodes: [] } : null };
       bytes += Buffer.byteLength(JSON.stringify(listed));
       if (bytes <= LIST_BYTES_MAX || jobs.length === 0) {
@@ -205,10 +218,11 @@ export async function listJobs(
 function jobMatcher(
   view: StateView,
   { states, filter }: ListJobsRequest__Output,
+  user: Principal,
 ): (one: JobSummary | JobArray) => boolean {
   const [isState, passes] = [anyOf(states), filterMatcher(filter)];
   return (one) =>
-    passes(one.submittedBy, one.spec.name, one.spec) &&
+    passes(one.submittedBy, nameSeenBy(user, one), () => summarizeCommand(one.spec.toolkit)) &&
     isState(stateOf(view, one)) &&
     lastsUntil(view, one, filter?.sinceMs ?? 0);
 }
@@ -216,7 +230,7 @@ function jobMatcher(
 /** All of the filter but its time. */
 export function filterMatcher(
   filter: ListJobsRequest__Output["filter"],
-): (user: string, name: string, spec: SpecSummary | undefined) => boolean {
+): (user: string, name: string, command: () => string) => boolean {
   if ((filter?.namePatterns?.length ?? 0) > NAME_PATTERNS_MAX)
     throw new CallError(status.INVALID_ARGUMENT, `too many name patterns: give at most ${NAME_PATTERNS_MAX}`);
   const matches = matchNames(filter?.namePatterns);
@@ -225,11 +239,8 @@ export function filterMatcher(
     anyOf(filter?.names),
     foldText(filter?.command ?? ""),
   ];
-  return (user, name, spec) =>
-    isUser(user) &&
-    isName(name) &&
-    matches(name) &&
-    (!text || (spec !== undefined && foldCommand(summarizeCommand(spec.toolkit)).includes(text)));
+  return (user, name, command) =>
+    isUser(user) && isName(name) && matches(name) && (!text || foldCommand(command()).includes(text));
 }
 
 /** An empty list allows every value. */
@@ -248,19 +259,33 @@ export function lastsUntil(view: StateView, one: JobSummary | JobArray, time: nu
     .some((task) => task !== undefined && lastsUntil(view, task, time));
 }
 
+/** Without `user`, no value is masked. */
 export function presentAny(
   view: StateView,
   found: JobSummary | JobArray,
   context: Pick<ApiContext, "now" | "activityOf" | "downloadOf">,
-  withoutSpec = false,
+  {
+    user,
+    withoutSpec = false,
+  }: { readonly user?: Principal | undefined; readonly withoutSpec?: boolean } = {},
 ): Job {
   const job =
     "together" in found
-      ? presentArray(view, found, context.now(), withoutSpec)
-      : presentComponents(view, found, (record) => presentRecord(view, record, context, withoutSpec));
+      ? presentArray(view, asSeenBy(user, found), context.now(), withoutSpec)
+      : presentComponents(view, found, (record) =>
+          presentRecord(view, asSeenBy(user, record), context, withoutSpec),
+        );
+  const shown = withRenamedExport(job, found.spec.name);
   return awaitsDownload(found.spec)
-    ? { ...job, reason: withDownloadStatus(job.reason ?? "", found.spec, context) }
-    : job;
+    ? { ...shown, reason: withDownloadStatus(job.reason ?? "", found.spec, context) }
+    : shown;
+}
+
+/** An export's folder has the job's stored name, which this user may not see. */
+function withRenamedExport(job: Job, storedName: string): Job {
+  if (!job.export || job.name === storedName) return job;
+  const text = JSON.stringify(job.export).replaceAll(storedName, STARS);
+  return { ...job, export: JSON.parse(text) as typeof job.export };
 }
 
 function presentRecord(

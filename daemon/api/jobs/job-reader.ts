@@ -9,8 +9,7 @@ import { memberId } from "../../../model/job/job-array.ts";
 import type { JobRecord, JobSpec, JobSummary } from "../../../model/job/job.ts";
 import { chooseFileRule, groupValues } from "../../../model/secrets/file-rule.ts";
 import { mayHaveMaskedValues, type MaskedValues } from "../../../model/secrets/masked-values.ts";
-import type { Principal } from "../../../model/users/principal.ts";
-import { mayDo } from "../../../model/users/user.ts";
+import { mayLookInto, type Principal } from "../../../model/users/principal.ts";
 import { listSources } from "../../../state/files/chains.ts";
 import type { StateView } from "../../../state/state-view.ts";
 import { CallError } from "../../mesh/call-error.ts";
@@ -36,7 +35,7 @@ export class JobReader {
 
   constructor(neighbours: Neighbours, job: Job, user: Principal) {
     this.job = job;
-    this.writtenOnly = !mayGetUploads(user, job.submittedBy);
+    this.writtenOnly = !mayLookInto(user, job.submittedBy);
     this.#neighbours = neighbours;
     this.#isOwn = user.name === job.submittedBy;
   }
@@ -71,11 +70,6 @@ export class JobReader {
     const [neighbours, id] = [this.#neighbours, Number(this.job.id)];
     return askLeader(neighbours, neighbours.leaderName(), "peer.getMaskedValues", { jobId: id }, ASK_MS_MAX);
   }
-}
-
-/** An operator may run commands in any job. */
-export function mayGetUploads(user: Principal, submitter: string | undefined): boolean {
-  return user.name === submitter || mayDo(user.role, "operator");
 }
 
 export async function getMaskedValues(context: ApiContext, job: number): Promise<GetMaskedValuesReply> {

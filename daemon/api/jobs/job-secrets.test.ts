@@ -129,7 +129,7 @@ it.each([
   expect(secretsOfJob(state, { ...sweep, spec: trial.value })?.values).toEqual({ API_KEY: "hunter2" });
 
   state.putSweep({ ...sweep, file: sweepFile });
-  const shown = await getSweep(context, { sweepId: 2 });
+  const shown = await getSweep(context, { sweepId: 2 }, caller("ann"));
   expect(shown.sweepFile).toContain("API_KEY");
   expect(shown.sweepFile).not.toContain("hunter2");
 });

@@ -11,6 +11,8 @@ import { describeGroupExport } from "../../../scheduler/explain/export-status.ts
 import { warnArrayOfStop } from "../../../scheduler/explain/planned-stops.ts";
 import { GROUP_STATES, stateOfArray } from "../../../state/array-outcome.ts";
 import { defined } from "../../../model/defined.ts";
+import { asSeenBy } from "../../../model/secrets/values-of-others.ts";
+import type { Principal } from "../../../model/users/principal.ts";
 
 type StateView = ReturnType<Store["view"]>;
 
@@ -85,6 +87,7 @@ export function presentFolded(
   { id, together, holds = [], skipped = [] }: JobArray,
   isListed: (task: JobSummary) => boolean,
   now: number,
+  user: Principal,
 ): Job[] {
   const held = holds.map(({ indexes }) => [...indexesOf(indexes)]);
   const allHeld = new Set(held.flat());
@@ -92,7 +95,7 @@ export function presentFolded(
   return [rest, ...held, ...skipped.map(({ indexes }) => [...indexesOf(indexes)])].flatMap((indexes) => {
     const first = indexes[0] === undefined ? undefined : view.job(memberId(id, indexes[0]));
     if (first === undefined || !isListed(first)) return [];
-    const job = presentJob(view, first, now);
+    const job = presentJob(view, asSeenBy(user, first), now);
     return [{ ...job, member: { ...job.member, folded: { indexes } } }];
   });
 }

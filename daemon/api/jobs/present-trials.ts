@@ -5,6 +5,7 @@ import { parseMetricReading } from "../../../model/schemas.ts";
 import type { Sweep } from "../../../proto/gen/gpumesh/v1/Sweep.ts";
 import type { Trial } from "../../../proto/gen/gpumesh/v1/Trial.ts";
 import type { ApiContext } from "../api-context.ts";
+import { publicName } from "../../../model/job/default-name.ts";
 
 export const RANKED_MAX = 1_000;
 
@@ -56,7 +57,7 @@ export function presentResults(
     ...(warning && { warning }),
     ranking: ranking.map((job) => ({
       jobId: job.id,
-      name: job.spec.name,
+      name: publicName(job.spec),
       state: job.state.kind,
       trial: presentTrial(job),
     })),

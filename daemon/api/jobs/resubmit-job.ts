@@ -57,6 +57,7 @@ import { SourcePinner } from "./data-sources.ts";
 import { openHubToken } from "../../orders/open-secrets.ts";
 import { listSecretOrigins } from "./job-reader.ts";
 import { OWN_ENDPOINT_KEY } from "../../../model/data/hub.ts";
+import { asSeenBy } from "../../../model/secrets/values-of-others.ts";
 
 /** Merging into a list takes quadratic time. */
 const SETTINGS_LENGTH_MAX = 32_768;
@@ -366,6 +367,8 @@ function toArray(view: StateView, array: JobArray, tasks: readonly JobSummary[])
 function whyPrivate(store: Store, { spec, submittedBy }: Earlier, user: Principal): string | null {
   if (submittedBy === user.name) return null;
   if (hasOwnSecrets(spec)) return `has secrets of ${submittedBy}`;
+  if (!isDeepStrictEqual(asSeenBy(user, { spec, submittedBy }).spec, spec))
+    return `has variables whose values only ${submittedBy} and operators see`;
   const [origin] = listSecretOrigins(spec);
   if (origin !== undefined) return `reads files of job ${origin}, which may hold secrets of ${submittedBy}`;
   const restricted = spec.data?.find(({ hub, isPrivate }) => hub && isPrivate);

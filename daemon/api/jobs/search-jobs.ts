@@ -13,7 +13,7 @@ import { contains } from "../../../model/index-set.ts";
 import { memberId } from "../../../model/job/job-array.ts";
 import { summarizeCommand } from "../../../model/job/describe-command.ts";
 import { isTerminal } from "../../../model/job/job.ts";
-import { seenBy, type Principal } from "../../../model/users/principal.ts";
+import { mayLookInto, seenBy, type Principal } from "../../../model/users/principal.ts";
 import type { Store } from "../../state-store/store.ts";
 import { freshStore, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
@@ -25,6 +25,8 @@ import { presentDisplayState, presentJobWarnings, presentMember } from "./presen
 import { allEntries, elapsedMs, groupOf, taskEntries, type Entry } from "./search-entries.ts";
 import { presentSweep } from "./sweep-calls.ts";
 import { listRecords } from "../../../state/components.ts";
+import { nameSeenBy, sweepNameSeenBy } from "../../../model/secrets/values-of-others.ts";
+import { loadShownCommand } from "./shown-command.ts";
 
 type StateView = ReturnType<Store["view"]>;
 
@@ -52,7 +54,9 @@ export async function searchJobs(
   const { arrayId, offset, limit, sort } = search;
   checkLimits(search);
   const order = orderBy(sort || "-id");
-  const view = (await freshStore(context)).view();
+  const store = await freshStore(context);
+  const view = store.view();
+  const hasText = search.text !== "" || Boolean(search.filter?.command);
   const matches = matcher(view, search, user);
   const states = new Set(search.states);
   const end = offset + Math.min(limit > 0 ? limit : JOBS_MAX, JOBS_MAX);
@@ -64,13 +68,18 @@ export async function searchJobs(
   let found: Entry[] = [];
   let [visited, total, partlyFailed] = [0, 0, 0];
   let turnEnds = performance.now() + TURN_MS_MAX;
-  for (const entry of entries) {
+  for (const stored of entries) {
     if (++visited % ENTRIES_PER_TURN === 0) found = found.toSorted(order).slice(0, end);
     if (visited % ENTRIES_PER_TURN === 0 || performance.now() > turnEnds) {
       await nextTurn();
       turnEnds = performance.now() + TURN_MS_MAX;
     }
-    if (!matches(entry)) continue;
+    const entry = withShownName(stored, user);
+    if (!matches(entry, hasText && entry.spec ? summarizeCommand(entry.spec.toolkit) : "")) continue;
+    if (hasText && !mayLookInto(user, entry.record.submittedBy)) {
+      const isFound = (command: string): boolean => matches(entry, command);
+      if (!isFound(await loadCommand(store, user, entry, isFound))) continue;
+    }
     jobsByState[entry.state] = (jobsByState[entry.state] ?? 0) + 1;
     const isPartlyFailed =
       search.withFailedTasks === true && entry.state !== "failed" && hasFailedTasks(view, entry);
@@ -81,10 +90,25 @@ export async function searchJobs(
   }
   const jobs: JobSummary[] = [];
   for (const entry of found.toSorted(order).slice(offset, end)) {
-    jobs.push(summarize(context, view, entry));
+    jobs.push({ ...summarize(context, view, entry, user), command: await loadCommand(store, user, entry) });
     await nextTurn();
   }
   return { jobs, total, jobsByState, ...(partlyFailed > 0 && { partlyFailed }) };
+}
+
+function withShownName(entry: Entry, user: Principal): Entry {
+  const name = entry.kind === "sweep" ? sweepNameSeenBy(user, entry.record) : nameSeenBy(user, entry.record);
+  return name === entry.name ? entry : { ...entry, name };
+}
+
+async function loadCommand(
+  store: Store,
+  user: Principal,
+  { kind, record }: Entry,
+  suffices?: (command: string) => boolean,
+): Promise<string> {
+  const job = kind === "sweep" ? store.view().trialsOf(record.id).get(0) : record;
+  return job === undefined ? "" : loadShownCommand(store, user, job, suffices);
 }
 
 function checkLimits({ text, offset }: Search): void {
@@ -127,14 +151,18 @@ function hasFailedItems(entry: Entry): boolean {
 }
 
 /** All filters but that of the state. */
-function matcher(view: StateView, search: Search, user: Principal): (entry: Entry) => boolean {
+function matcher(
+  view: StateView,
+  search: Search,
+  user: Principal,
+): (entry: Entry, command: string) => boolean {
   const isSeen = seenBy(user);
   const words: readonly string[] = foldText(search.text).match(/\S+/g) ?? [];
   const passes = filterMatcher(search.filter);
-  return (entry) => {
+  return (entry, command) => {
     const { kind, name, spec } = entry;
     const { id, submittedBy } = entry.record;
-    const text = words.length === 0 ? "" : searchedText(entry);
+    const text = words.length === 0 ? "" : searchedText(entry, command);
     const isGrouped = search.arrayId === 0 && kind === "job" && spec && groupOf(spec) !== undefined;
     return (
       (!isGrouped ||
@@ -142,7 +170,7 @@ function matcher(view: StateView, search: Search, user: Principal): (entry: Entr
       (search.kind === "" || search.kind === kind) &&
       (search.user === "" || search.user === submittedBy) &&
       words.every((word) => isNumberOf(view, entry, word) || text.includes(word)) &&
-      passes(submittedBy, name, spec) &&
+      passes(submittedBy, name, () => command) &&
       isRecent(view, entry, search.filter?.sinceMs ?? 0) &&
       isSeen(spec?.workspace ?? workspaceOfJob(view, id))
     );
@@ -165,9 +193,9 @@ function singlesOutTrial(view: StateView, { name, spec }: Entry, word: string): 
   return !foldText(view.sweeps.get(spec.trial.sweep)?.name ?? "").includes(word);
 }
 
-function searchedText({ name, record, spec }: Entry): string {
+function searchedText({ name, record, spec }: Entry, command: string): string {
   const names = foldText(`${name} ${record.submittedBy} ${spec?.pool ?? ""}`);
-  return spec === undefined ? names : `${names} ${foldCommand(summarizeCommand(spec.toolkit))}`;
+  return spec === undefined ? names : `${names} ${foldCommand(command)}`;
 }
 
 function isRecent(view: StateView, { kind, record, state, run }: Entry, since: number): boolean {
@@ -175,9 +203,9 @@ function isRecent(view: StateView, { kind, record, state, run }: Entry, since: n
   return !isTerminal({ kind: state }) || (run?.until ?? record.submittedAt) >= since;
 }
 
-function summarize(context: ApiContext, view: StateView, entry: Entry): JobSummary {
-  const { kind, name, state, spec, record } = entry;
-  const { reason = "", warning, ...details } = detailsOf(context, view, entry);
+function summarize(context: ApiContext, view: StateView, entry: Entry, user: Principal): JobSummary {
+  const { kind, name, state, record } = entry;
+  const { reason = "", warning, ...details } = detailsOf(context, view, entry, user);
   const active = isTerminal({ kind: state }) ? [] : listActive(view, record.id);
   return {
     id: record.id,
@@ -189,7 +217,6 @@ function summarize(context: ApiContext, view: StateView, entry: Entry): JobSumma
     size: describeSizes(view, entry),
     submittedAtMs: record.submittedAt,
     elapsedMs: elapsedMs(entry),
-    command: spec === undefined ? "" : summarizeCommand(spec.toolkit),
     ...defined({
       gpus:
         kind === "job"
@@ -211,10 +238,15 @@ function describeSizes(view: StateView, { kind, record, spec }: Entry): string {
   return records.map((one) => `${one.spec.component?.name}: ${describeSize(one.spec)}`).join(", ");
 }
 
-function detailsOf(context: ApiContext, view: StateView, { kind, record, state }: Entry): JobSummary {
+function detailsOf(
+  context: ApiContext,
+  view: StateView,
+  { kind, record, state }: Entry,
+  user: Principal,
+): JobSummary {
   switch (kind) {
     case "sweep": {
-      const sweep = presentSweep(context, view, record, 1);
+      const sweep = presentSweep(context, view, record, user, 1);
       const heldBy = sweep.ended ? undefined : sweep.heldBy;
       const hold = heldBy && `is held by ${heldBy}; to release it: gpumesh job release ${record.id}`;
       return {
@@ -240,7 +272,11 @@ function detailsOf(context: ApiContext, view: StateView, { kind, record, state }
       const member = presentMember(view, record);
       // An array says once why its tasks wait.
       if (!isTerminal(record.state) && member === null) {
-        const { reason = "", warning, displayState } = presentAny(view, record, context, true);
+        const {
+          reason = "",
+          warning,
+          displayState,
+        } = presentAny(view, record, context, { withoutSpec: true });
         return defined({ reason, warning, displayState });
       }
       const preempted = isTerminal(record.state) ? "" : describePreempted(record);

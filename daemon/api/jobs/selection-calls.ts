@@ -23,6 +23,7 @@ import { freshStore, type ApiContext, type Cancellable } from "../api-context.ts
 import { findArray, stateOf, TURN_MS_MAX, isListedAlone } from "./find-job.ts";
 import { isSidecar } from "../../../model/job/components.ts";
 import { listRecords } from "../../../state/components.ts";
+import { nameSeenBy, sweepNameSeenBy } from "../../../model/secrets/values-of-others.ts";
 
 const WORDS_MAX = 10_000;
 
@@ -63,10 +64,10 @@ function readJobs(view: StateView, caller: Principal, call?: Cancellable): JobSo
   }
   const listJob = (one: JobSummary | JobArray | undefined): ListedJob | undefined => {
     if (one === undefined || !isSeen(one.spec.workspace)) return undefined;
-    const { name, member, trial } = one.spec;
+    const { member, trial } = one.spec;
     return {
       id: one.id,
-      name,
+      name: nameSeenBy(caller, one),
       user: one.submittedBy,
       state: stateOf(view, one),
       member,
@@ -88,9 +89,9 @@ function readJobs(view: StateView, caller: Principal, call?: Cancellable): JobSo
       inTurns(
         [...view.sweeps.values()].toSorted((a, b) => b.id - a.id),
         (sweep) => {
-          const { id, name, submittedBy: user } = sweep;
+          const { id, submittedBy: user } = sweep;
           return isSeen(workspaceOfJob(view, id))
-            ? { id, name, user, hasEnded: isOver(view, sweep) }
+            ? { id, name: sweepNameSeenBy(caller, sweep), user, hasEnded: isOver(view, sweep) }
             : undefined;
         },
       ),

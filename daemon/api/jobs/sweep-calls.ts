@@ -33,7 +33,7 @@ import {
 import { findHolder, presentResults, withLiveReading } from "./present-trials.ts";
 import { defined } from "../../../model/defined.ts";
 import { confinementOf, findSubmitterRights } from "../../../model/users/confinement.ts";
-import { isConfined, seenBy, type Principal } from "../../../model/users/principal.ts";
+import { mayLookInto, isConfined, seenBy, type Principal } from "../../../model/users/principal.ts";
 import { isOver } from "../../../state/sweep-outcome.ts";
 import { Admitter, loadInputs } from "./admit.ts";
 import { describeGroupExport, describeSkippedExport } from "../../../scheduler/explain/export-status.ts";
@@ -45,6 +45,11 @@ import { adviseDeclaringSaves } from "../../../scheduler/explain/undeclared-save
 import { listTrialWarnings } from "./present-warnings.ts";
 import { warnOfSeparateFolders } from "../../../scheduler/admission/sharing.ts";
 import { joinWarnings } from "./warnings.ts";
+import { sweepNameSeenBy } from "../../../model/secrets/values-of-others.ts";
+import { publicSweepName } from "../../../model/job/default-name.ts";
+import { readDocument } from "../../../jobfile/text/read-document.ts";
+import { isObject } from "../../../jobfile/merge-patch.ts";
+import { maskDocument } from "../../../jobfile/mask-document.ts";
 
 const SWEEPS_LISTED_MAX = 200;
 
@@ -150,11 +155,21 @@ async function checkSample(
 export async function getSweep(
   context: ApiContext,
   { sweepId, ranked }: GetSweepRequest__Output,
+  user: Principal,
 ): Promise<Sweep> {
   const view = (await freshStore(context)).view();
   const sweep = findSweep(view, sweepId);
+  return { ...presentSweep(context, view, sweep, user, ranked), sweepFile: showFile(sweep, user) };
+}
+
+function showFile(sweep: SweepRecord, user: Principal): string {
   // A stored file may hold credentials.
-  return { ...presentSweep(context, view, sweep, ranked), sweepFile: splitOffCredentials(sweep.file).file };
+  const { file } = splitOffCredentials(sweep.file);
+  if (mayLookInto(user, sweep.submittedBy)) return file;
+  const read = readDocument(file, "kept");
+  if (read.kind === "faults" || !isObject(read.value)) return "";
+  const { value } = read;
+  return JSON.stringify({ ...value, name: publicSweepName(sweep), job: maskDocument(value["job"]) }, null, 2);
 }
 
 export async function listSweeps(
@@ -171,7 +186,7 @@ export async function listSweeps(
   const shown = left.toSorted((a, b) => b.id - a.id).slice(0, most);
   const sweeps: Sweep[] = [];
   for (const sweep of shown) {
-    sweeps.push(presentSweep(context, view, sweep));
+    sweeps.push(presentSweep(context, view, sweep, user));
     await nextTurn();
   }
   const more = left.length - shown.length;
@@ -234,7 +249,7 @@ async function change(
   checkRequestId(requestId);
   const sweep = jobId(sweepId);
   await resultOf(storeOf(context).propose({ kind, at: context.now(), requestId, sweep, by: by.name }));
-  return getSweep(context, { sweepId });
+  return getSweep(context, { sweepId }, by);
 }
 
 /** Without its file. */
@@ -242,6 +257,7 @@ export function presentSweep(
   { activityOf }: ApiContext,
   view: StateView,
   sweep: SweepRecord,
+  user: Principal,
   ranked = 0,
 ): Sweep {
   const trialsByState: Record<string, number> = {};
@@ -257,7 +273,7 @@ export function presentSweep(
   const results = metric && presentResults([...trials], ranked);
   return {
     id: sweep.id,
-    name: sweep.name,
+    name: sweepNameSeenBy(user, sweep),
     trials: sweep.trials,
     atOnce: sweep.atOnce,
     trialsByState,

@@ -9,6 +9,7 @@ import { freshStore } from "../api-context.ts";
 import { callErrorOf, CallError } from "../../mesh/call-error.ts";
 import { findAny, stateOf } from "./find-job.ts";
 import { presentAny } from "./job-calls.ts";
+import type { Principal } from "../../../model/users/principal.ts";
 
 /**
  * Sends the job at once and after each change, until the job ends or this daemon no longer leads. A slow reader misses
@@ -17,6 +18,7 @@ import { presentAny } from "./job-calls.ts";
 export async function watchJob(
   context: Pick<ApiContext, "store" | "now" | "activityOf" | "downloadOf">,
   call: ServerWritableStream<GetJobRequest__Output, Job>,
+  user?: Principal,
 ): Promise<void> {
   const store = await freshStore(context);
   let last = "";
@@ -27,7 +29,7 @@ export async function watchJob(
     const ended = isTerminal({ kind: stateOf(view, record) });
     if (full && !ended) return;
     if (ended) return void sendLast(record).catch(fail);
-    const job = presentAny(view, record, context);
+    const job = presentAny(view, record, context, { user });
     const text = JSON.stringify(job);
     if (text !== last) full = !call.write(job);
     last = text;
@@ -35,7 +37,7 @@ export async function watchJob(
   const sendLast = async (record: JobSummary | JobArray): Promise<void> => {
     stop();
     const whole = "together" in record ? record : await store.wholeJob(record);
-    call.write(presentAny(store.view(), whole ?? record, context));
+    call.write(presentAny(store.view(), whole ?? record, context, { user }));
     call.end();
   };
   const lookOrFail = (): void => {

@@ -21,6 +21,7 @@ import { presentSlots, presentSlotsUsed } from "./present-slots.ts";
 import type { ApiContext } from "../api-context.ts";
 import { isSidecar, nameComponent } from "../../../model/job/components.ts";
 import { findTimeLimit, listWholeJobs } from "../../../scheduler/explain/components.ts";
+import { publicName } from "../../../model/job/default-name.ts";
 
 type StateView = ReturnType<Store["view"]>;
 type Allocation = ReturnType<StateView["allocationsOf"]>[number];
@@ -174,7 +175,7 @@ function presentShare(
     jobId: job,
     ...(record?.spec.component && { label: nameComponent(record) }),
     ...(visibility.showsWorkspace(record?.spec.workspace)
-      ? { name: record?.spec.name ?? "", user: record?.submittedBy ?? "" }
+      ? { name: record ? publicName(record.spec) : "", user: record?.submittedBy ?? "" }
       : { name: "(another workspace)" }),
     state: state?.kind ?? "",
     ...(isPaused ? { displayState: "paused" } : node.state.kind === "lost" && { displayState: "unknown" }),

@@ -13,6 +13,7 @@ import { listRemoteLoginInformation } from "./remote-login.ts";
 import { idOf, IN_GROUP, mustHold, parentOf, resourceOf } from "./resource-id.ts";
 import { found, type AuthorizedRequest, type Reply, type Route } from "./route.ts";
 import { clusterCount, CLUSTERS_MAX } from "./usages.ts";
+import { publicName } from "../../../model/job/default-name.ts";
 
 const PATH = `${IN_GROUP}/workspaces/:workspace/clusters`;
 const ACTION = "workspaces/clusters";
@@ -119,7 +120,7 @@ function remove(asked: AuthorizedRequest): Promise<Reply> {
   const { pool } = asked.store.view().resources.get(key) ?? {};
   const jobs = pool === undefined ? [] : [...jobsOn(asked, pool)];
   if (jobs.length === 0) return endHeld(asked, { key });
-  const named = jobs.slice(0, JOBS_NAMED_MAX).map(({ id, spec }) => `${spec.name} (${id})`);
+  const named = jobs.slice(0, JOBS_NAMED_MAX).map(({ id, spec }) => `${publicName(spec)} (${id})`);
   const message = `The cluster '${name}' has running or queued jobs (${jobs.length} in all), such as ${named.join(", ")}: terminate them first`;
   throw new RequestFault(409, "ClusterInUse", message);
 }

@@ -4,19 +4,20 @@ import type { Resource } from "../../../model/resource.ts";
 import type { Store } from "../../state-store/store.ts";
 import type { AuthorizedRequest } from "./route.ts";
 import { isSidecar } from "../../../model/job/components.ts";
+import { nameSeenBy } from "../../../model/secrets/values-of-others.ts";
 
 type StateView = ReturnType<Store["view"]>;
-type RouteParams = Pick<AuthorizedRequest, "params">;
+type RouteParams = Pick<AuthorizedRequest, "params" | "holder">;
 
 /** The prefix of the request ids that this API generates. */
 export const REQUEST_PREFIX = "batchai-";
 
 /** A job that was submitted elsewhere has no resource. Its name here is NAME-NUMBER. Undefined if there is none. */
-export function otherJob(view: StateView, { params }: RouteParams, id: string): Resource | undefined {
-  const [, name, number] = /^(.+)-(\d{1,15})$/.exec(params["job"] ?? "") ?? [];
+export function otherJob(view: StateView, route: RouteParams, id: string): Resource | undefined {
+  const [, name, number] = /^(.+)-(\d{1,15})$/.exec(route.params["job"] ?? "") ?? [];
   const job = number === undefined ? undefined : view.job(jobId(Number(number)));
-  const isMeant = job?.spec.name.toLowerCase() === name?.toLowerCase();
-  return job !== undefined && isMeant && isOther(job, { params }) ? resourceFor(job, id) : undefined;
+  const isMeant = job && nameSeenBy(route.holder, job).toLowerCase() === name?.toLowerCase();
+  return job !== undefined && isMeant && isOther(job, route) ? resourceFor(job, id) : undefined;
 }
 
 /** The experiment's jobs that were submitted outside this API, with ids greater than `after`. */
@@ -28,7 +29,7 @@ export function* otherJobs(
 ): Generator<Resource> {
   for (const job of view.jobs.values())
     if (job.id > after && isOther(job, route))
-      yield resourceFor(job, `${experimentId}/jobs/${job.spec.name}-${job.id}`);
+      yield resourceFor(job, `${experimentId}/jobs/${nameSeenBy(route.holder, job)}-${job.id}`);
 }
 
 function isOther({ requestId, removed, spec }: JobSummary, { params }: RouteParams): boolean {

@@ -4,6 +4,8 @@ import { presentJob as presentApiJob } from "../../api/jobs/present-job.ts";
 import { propertiesIn, withoutSecrets } from "./body.ts";
 import { instant, presentName } from "./resource-id.ts";
 import type { AuthorizedRequest } from "./route.ts";
+import { mayLookInto } from "../../../model/users/principal.ts";
+import { maskDocument } from "../../../jobfile/mask-document.ts";
 
 const TOOLKITS = [
   ["cntkSettings", "cntk"],
@@ -19,7 +21,7 @@ const TOOLKITS = [
 
 /** The job as it was put, with its state. What Batch AI has no words for stands in `gpumesh`, beside the properties. */
 export function presentJob(
-  { context, store }: Pick<AuthorizedRequest, "context" | "store">,
+  { context, store, holder }: Pick<AuthorizedRequest, "context" | "store" | "holder">,
   resource: Resource,
 ): object {
   const { id, body, madeAt } = resource;
@@ -28,7 +30,9 @@ export function presentJob(
   if (record === undefined) throw new Error(`the mesh has no job for ${id}`);
   const job = presentApiJob(view, record, context.now());
   // A stored body may hold credentials.
-  const properties = withoutSecrets(propertiesIn(body)) as ReturnType<typeof propertiesIn>;
+  const written = withoutSecrets(propertiesIn(body));
+  const shown = mayLookInto(holder, record.submittedBy) ? written : maskDocument(written);
+  const properties = shown as ReturnType<typeof propertiesIn>;
   const { workspace, experiment } = record.spec;
   return {
     ...presentName(id, "workspaces/experiments/jobs"),

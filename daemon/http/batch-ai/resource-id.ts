@@ -46,7 +46,7 @@ function badName(what: string, name: string, allowed: string): RequestFault {
 }
 
 /** The resource that the path names, or a RequestFault. */
-export function resourceOf(asked: Pick<AuthorizedRequest, "params" | "store">): Resource {
+export function resourceOf(asked: Pick<AuthorizedRequest, "params" | "store" | "holder">): Resource {
   const { id, key } = idOf(asked);
   const view = asked.store.view();
   return view.resources.get(key) ?? otherJob(view, asked, id) ?? resourceAt(view, key, id);

@@ -12,6 +12,7 @@ import { devicesOf, type Consensus } from "../../api/nodes/present-mesh.ts";
 import { Sums } from "./sums.ts";
 import type { Metric, Series } from "./text-format.ts";
 import { isSidecar, mainId } from "../../../model/job/components.ts";
+import { publicName } from "../../../model/job/default-name.ts";
 
 type Sources = Pick<ApiContext, "now" | "activityOf" | "version">;
 type JobFilter = (job: Pick<JobSummary, "spec">) => boolean;
@@ -135,7 +136,7 @@ function holderMetrics(view: StateView, { activityOf }: Sources, isShown: JobFil
     const [gpus, holder] = [gpusOf(job), holderOf(job)];
     if (gpus === 0) continue;
     held.add(holder, gpus);
-    byJob.add({ id: String(mainId(job)), name: job.spec.name, ...holder }, gpus);
+    byJob.add({ id: String(mainId(job)), name: publicName(job.spec), ...holder }, gpus);
   }
   for (const { job, gpus } of idleJobs(active, activityOf)) if (gpus > 0) idle.add(holderOf(job), gpus);
   return [

@@ -10,6 +10,7 @@ import type { Examined } from "./outcomes.ts";
 import { isSidecar } from "../../../model/job/components.ts";
 import { listRecords } from "../../../state/components.ts";
 import { activeAttempt } from "../../../model/job/job.ts";
+import { publicName } from "../../../model/job/default-name.ts";
 
 const UNSAVED_MS_MAX = 3_600_000;
 const NAMED_MAX = 3;
@@ -61,7 +62,7 @@ function checkpointFindings(unsaved: readonly Unsaved[]): readonly Finding[] {
       const { job, ms, whyNone } = longest;
       return {
         grade: wantsOne && ms > UNSAVED_MS_MAX ? "warning" : "note",
-        what: `job ${job.id} (${job.spec.name}) has no checkpoint after ${durationText(ms)}: ${whyNone}${others.length > 0 ? `; the same applies to ${count(others.length, "more job")}` : ""}`,
+        what: `job ${job.id} (${publicName(job.spec)}) has no checkpoint after ${durationText(ms)}: ${whyNone}${others.length > 0 ? `; the same applies to ${count(others.length, "more job")}` : ""}`,
         why: "the mesh has nothing to restore if the job restarts",
         cure: wantsOne
           ? `check where the program saves: gpumesh job files ${job.id}`
