@@ -167,6 +167,8 @@ export interface ParsedSweep {
   readonly trials: number;
   readonly atOnce: number;
   readonly rules: SweepRules;
+  /** Those of the first trial, with each key of a set. */
+  readonly parameterNames: readonly string[];
   /** Of its own settings. Each trial has those of its job. */
   readonly warnings: readonly string[];
   /** A selection of the trials. It contains each value of each parameter at least once, up to a limit. */
@@ -278,6 +280,7 @@ export function parseSweepFile(
     trials,
     atOnce: found.atOnce ?? AT_ONCE_DEFAULT,
     rules: rulesOf(found),
+    parameterNames: Object.keys(parametersAt(space, grids, 0)),
     warnings: [...warnOfSweep(found)],
     trialsToCheck: () =>
       trialsToCheck(

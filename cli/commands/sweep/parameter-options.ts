@@ -4,6 +4,7 @@ import { defined } from "../../../model/defined.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import type { CommonFlags } from "../submit/common-options.ts";
 import { wholeNumber } from "../whole-number.ts";
+import { BRACES, nameInFile } from "../../../jobfile/sweep/unfilled-parameters.ts";
 
 /** The options with which `run` makes a sweep. */
 export interface SweepFlags {
@@ -59,11 +60,6 @@ export function optionFor(property: string): string {
   return property === "parameters" ? "--param" : `--${property.replaceAll(/[A-Z]/g, "-$&").toLowerCase()}`;
 }
 
-/** The name of a typed parameter in the sweep file, and after `PARAM_`. */
-export function nameInFile(name: string): string {
-  return name.toUpperCase().replaceAll(/[-.]/g, "_");
-}
-
 /** The options without those variables of env files that would hide a trial's `PARAM_*`. */
 export function withoutParameterVariables<
   Flags extends CommonFlags & { readonly secret?: readonly string[] },
@@ -76,19 +72,16 @@ export function withoutParameterVariables<
   return { ...flags, ...defined({ secret, env }) };
 }
 
-/** `${lr}` belongs to the shell. */
-const PLACEHOLDER = /(?<!\$)\{([\w.-]+)\}/g;
-
 /** The text as the first trial gets it. */
 export function withFirstValues(text: string, { parameters }: TypedSweep): string {
-  return text.replace(PLACEHOLDER, (typed, name: string) => parameters.get(name)?.[0] ?? typed);
+  return text.replace(BRACES, (typed, name: string) => parameters.get(name)?.[0] ?? typed);
 }
 
 /** The job with the sweep file's form of each declared `{name}`. */
 export function withPlaceholders(job: Entries, { parameters }: TypedSweep): Entries {
   const convert = (typed: string, name: string): string =>
     parameters.has(name) ? `parameters['${nameInFile(name)}']` : typed;
-  return JSON.parse(JSON.stringify(job).replace(PLACEHOLDER, convert)) as Entries;
+  return JSON.parse(JSON.stringify(job).replace(BRACES, convert)) as Entries;
 }
 
 function parseParameter(text: string): readonly [name: string, values: readonly string[]] {

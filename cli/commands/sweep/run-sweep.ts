@@ -8,11 +8,12 @@ import { downloadResults, type DownloadFlags } from "../submit/download.ts";
 import { withCallerSecrets } from "../submit/own-secrets.ts";
 import { noteWarnings, printFaults } from "../submit/print-faults.ts";
 import { faultsOfOptions } from "../submit/typed-options.ts";
-import { nameInFile, optionFor, type TypedSweep } from "./parameter-options.ts";
+import { optionFor, type TypedSweep } from "./parameter-options.ts";
 import { leaveSweep, noteSweepEnvironment } from "./submitted.ts";
 import { waitForSweep } from "./wait.ts";
 import { withJobNumbersInSweep } from "../submit/after-names.ts";
 import { uploadAndCreateSweep } from "../submit/upload-last.ts";
+import { nameInFile } from "../../../jobfile/sweep/unfilled-parameters.ts";
 
 /** A typed sweep with its job, which has the sweep's name. */
 interface PreparedSweep extends TypedSweep {

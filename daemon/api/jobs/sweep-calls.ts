@@ -50,6 +50,7 @@ import { publicSweepName } from "../../../model/job/default-name.ts";
 import { readDocument } from "../../../jobfile/text/read-document.ts";
 import { isObject } from "../../../jobfile/merge-patch.ts";
 import { maskDocument } from "../../../jobfile/mask-document.ts";
+import { checkUnfilledParameters } from "../../../jobfile/sweep/unfilled-parameters.ts";
 
 const SWEEPS_LISTED_MAX = 200;
 
@@ -83,6 +84,8 @@ export async function createSweep(
   const isKnown = storeOf(context).view().madeByRequest(requestId) !== null;
   const unresolved = isKnown ? [] : checkSweepReferences(storeOf(context).view().mesh, kept.file);
   if (unresolved.length > 0) return { jobId: 0, faults: [...unresolved] };
+  const unfilled = checkUnfilledParameters(kept.file, parsed.parameterNames);
+  if (!isKnown && unfilled.faults.length > 0) return { jobId: 0, faults: [...unfilled.faults] };
   const {
     faults = [],
     first,
@@ -95,7 +98,7 @@ export async function createSweep(
   const ofExport = unchecked ?? (first && describeSkippedExport(storeOf(context).view(), first));
   const ofSaves = first && adviseDeclaringSaves(storeOf(context).view(), first);
   const ofFolders = first && warnOfSeparateFolders(first);
-  const warning = joinWarnings(ofFile, ofFolders, ofExport, ofSaves);
+  const warning = joinWarnings(ofFile, unfilled.warning, ofFolders, ofExport, ofSaves);
   const inputs = defined({ inputsFrom: first?.inputsFrom });
   const rights = { ...confinementOf(submittedBy), credential: submittedBy.credential };
   const sweep = { name, file, trials, atOnce, ...rules, ...attached, ...inputs, ...rights };
