@@ -6,7 +6,6 @@ import { shownText } from "./text/odd-character.ts";
 
 /** Reports properties that have no effect without a checkpoint. */
 export function resumeRules(job: DocumentView, report: Report): void {
-  if (job.has("resumeFrom") && job.has("array")) report("resumeFrom", "an array", "a single job");
   if (job.has("checkpoint")) return;
   const allowed = "only with a checkpoint directory: --checkpoint out, or checkpoint: out in a job file";
   const resumeArgs = job.text("resumeArgs");

@@ -1,6 +1,6 @@
 import type { JobId } from "../model/ids.ts";
 import { contains, indexesOf, indexSet, without } from "../model/index-set.ts";
-import { memberId, toTaskDependency, type JobArray } from "../model/job/job-array.ts";
+import { followsByTask, memberId, toTaskDependency, type JobArray } from "../model/job/job-array.ts";
 import {
   isTerminal,
   isYetToStart,
@@ -63,7 +63,9 @@ function isUndecided(view: StateView, { rule, job }: Dependency, progress: Progr
 
 /** The dependencies that are not decided yet. */
 export function openDependencies(view: StateView, spec: JobSpec): readonly Dependency[] {
-  return listDependencies(view, spec).filter((one) => isUndecided(view, one, progressOf(view, one.job)));
+  return [...listDependencies(view, spec), ...findResumed(view, spec)].filter((one) =>
+    isUndecided(view, one, progressOf(view, one.job)),
+  );
 }
 
 /** Why this dependency on a job, or on an array or sweep as a whole, can never hold; null if it does or may. */
@@ -88,6 +90,22 @@ export function findWaits(
     }),
     ...findNamesake(view, one),
   ]);
+}
+
+/** The job or array whose checkpoints this one will take. It is not in `after`, so it brings no files and no update drops it. */
+function findResumed(view: StateView, spec: JobSpec): readonly Dependency[] {
+  if (!spec.resumes?.isAwaited) return [];
+  const { job } = spec.resumes;
+  const member = view.job(job)?.spec.member;
+  const awaited = spec.member && member ? { job: member.array } : { job, ...(member && { member }) };
+  return followsByTask(spec, awaited.job) ? [] : [{ rule: "after", ...awaited }];
+}
+
+/** A job that could only fail at its start must not wait for nodes, or preempt others. */
+function whyNothingToResume(view: StateView, { resumes }: JobSpec): string | undefined {
+  const source = resumes?.isAwaited && view.job(resumes.job);
+  if (!source || !isTerminal(source.state) || source.steps !== undefined) return undefined;
+  return `job ${source.id}, which it was to resume, ended with no checkpoint`;
 }
 
 function withWaits(waitsFor: readonly Wait[]): { readonly waitsFor?: readonly Wait[] } {
@@ -261,7 +279,7 @@ function goOn(state: State, { dependent, target, progress, at }: TargetProgress)
   const rest = withWaits(
     left.every(({ indexes }) => indexes) ? [...left, ...findNamesake(state, waiting)] : left,
   );
-  const outcome = broken ?? pinBestTrials(state, asked);
+  const outcome = broken ?? whyNothingToResume(state, asked) ?? pinBestTrials(state, asked);
   const isCancelled = typeof outcome === "string";
   const [spec, reason] = isCancelled ? [asked, outcome] : [outcome, ""];
   // A job whose server has ended may have run before, and the jobs that await its end must follow.

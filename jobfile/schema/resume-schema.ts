@@ -58,7 +58,7 @@ export const resumeShape = {
       RESUME_ALLOWED,
     )
     .describe(
-      "Starts this job from another job's checkpoint. Give the number of a job that has ended, or the URL of an export in a bucket. See docs/jobs/rerun.md and docs/jobs/buckets.md.",
+      "Starts this job from another job's checkpoint. It waits for that job's end, and each task of an array resumes its counterpart. Give the number of a job or an array, or the URL of an export in a bucket. See docs/jobs/rerun.md and docs/jobs/buckets.md.",
     )
     .optional(),
   export: z

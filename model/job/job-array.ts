@@ -177,6 +177,14 @@ function chooseTaskInputs(spec: JobSpec, index: number): Pick<JobSpec, "inputsFr
     : {};
 }
 
+/** A task resumes its counterpart. */
+function chooseTaskResume({ resumes }: JobSpec, index: number): Pick<JobSpec, "resumes"> {
+  if (!resumes?.isAwaited) return {};
+  return {
+    resumes: { ...resumes, job: memberId(resumes.job, index), first: memberId(resumes.first, index) },
+  };
+}
+
 /** Whether the job needs this dependency for its inputs: `aftercorr` on their array, or else `afterok`. */
 export function isForInputs(
   { inputsFrom = [], after = [], member }: JobSpec,
@@ -200,7 +208,12 @@ function memberAt({ id, requestId, spec, cancelled, ...rest }: JobArray, index: 
   return {
     id: memberId(id, index),
     requestId: `${requestId}/${index}`,
-    spec: { ...spec, ...chooseTaskInputs(spec, index), member: { array: id, index } },
+    spec: {
+      ...spec,
+      ...chooseTaskInputs(spec, index),
+      ...chooseTaskResume(spec, index),
+      member: { array: id, index },
+    },
     submittedAt,
     queuedFrom,
     submittedBy,

@@ -368,6 +368,8 @@ const oneProgram = z.object({
       hasSameSetups: z.literal(true).exactOptional(),
       /** It starts from the checkpoint that this attempt has not used; absent for the newest. */
       attempt: count.exactOptional(),
+      /** It waits for that job's end, and takes the checkpoint at its first placement. Of an array, both numbers are arrays. */
+      isAwaited: z.literal(true).exactOptional(),
     })
     .exactOptional(),
   /** The exported checkpoint from which the job starts while it has none of its own. */

@@ -68,9 +68,7 @@ export function inputSaveFaults(
     const isOwnJob = id !== undefined && view.job(id)?.submittedBy === user;
     const mayResume =
       place === "same" && isOwnJob && (spec.trial ?? spec.resumes ?? spec.resumeBucket) === undefined;
-    const resume = mayResume
-      ? `. To continue job ${id} itself once it has ended, in a single job: --resume-from ${id}`
-      : "";
+    const resume = mayResume ? `. To continue job ${id} itself, in a single job: --resume-from ${id}` : "";
     return {
       path: `inputsFrom[${nth}]`,
       found: `job ${id ?? source.name}, whose saves in ${source.checkpoint?.path} would land in this job's checkpoint directory`,

@@ -62,7 +62,7 @@ export function submitJob(state: State, command: SubmitJob): ApplyResult {
   if (array === undefined)
     enterJob(state, {
       ...newJob(submission, waits),
-      ...inheritedCheckpoints(state, spec),
+      ...(!spec.resumes?.isAwaited && inheritedCheckpoints(state, spec)),
       ...(held && { held }),
     });
   else
@@ -92,7 +92,9 @@ export function whySourceIsBroken(
   if (ofTasks !== undefined && countIndexes(array?.indexes ?? []) > AFTERCORR_TASKS_MAX)
     return `an array with aftercorr has at most ${AFTERCORR_TASKS_MAX} tasks; submit it in parts`;
   return (
-    brokenDependency(view, spec) ?? missingCounterpart(view, spec, array) ?? missingSource(view, spec, now)
+    brokenDependency(view, spec) ??
+    missingCounterpart(view, spec, array) ??
+    missingSource(view, spec, now, array?.indexes)
   );
 }
 

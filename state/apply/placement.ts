@@ -23,7 +23,7 @@ import { demandOn, memoryRequestedBy, allocationsBy } from "../capacity.ts";
 import { endIdleTime } from "../cloud/idle-cost.ts";
 import { formatOf } from "../format.ts";
 import { areTogether } from "../nodes/domains.ts";
-import { backoffUntil } from "../interruption.ts";
+import { backoffUntil, INFRASTRUCTURE_EXIT_CODE } from "../interruption.ts";
 import { allowsName, kindOf, suits } from "../nodes/node-kind.ts";
 import { nextAttempt } from "../numbering.ts";
 import { APPLIED, stale } from "../refusal.ts";
@@ -38,6 +38,7 @@ import { LOCAL_PROVIDER } from "../../model/pool/provider.ts";
 import { locateServers } from "../servers.ts";
 import { isSidecar } from "../../model/job/components.ts";
 import { listLiveRecords } from "../components.ts";
+import { withAwaitedCheckpoint } from "./awaited-checkpoint.ts";
 import { linkAttempts } from "./link-attempts.ts";
 import { awaitsDownload } from "../../model/data/hub.ts";
 
@@ -49,7 +50,8 @@ export function placeGang(state: State, command: PlaceGang, index: number): Appl
   const asked = state.job(command.job);
   if (asked === undefined) return stale(`there is no job ${command.job}`);
   if (!isLive(asked)) return stale(`job ${asked.id} is ${asked.state.kind}, not queued`);
-  const job = { ...asked, spec: specBy(asked.spec, command.alternative) };
+  const resumed = withAwaitedCheckpoint(state, asked, command.at);
+  const job = { ...resumed.job, spec: specBy(resumed.job.spec, command.alternative) };
   if (job.state.kind !== "queued") return stale(`job ${job.id} is ${job.state.kind}, not queued`);
   if (isSidecar(job)) return stale(`job ${job.id} is placed with its main component`);
   if (job.held !== undefined) return stale(`job ${job.id} is held`);
@@ -73,6 +75,7 @@ export function placeGang(state: State, command: PlaceGang, index: number): Appl
     const gpus = inPool.flatMap(({ parts }) => parts).reduce((sum, part) => sum + part.gpus.length, 0);
     return stale(`${describeHolder(full)} may have no ${gpus} GPUs more of pool ${full.pool}`);
   }
+  if (resumed.whyNot !== undefined) return failAtStart(state, asked, resumed.whyNot, command.at);
   const ofWhole = { ...locateInputs(state, job, command.at), ...locateServers(state, job.spec) };
   const placed = gangs.map((gang) => ({
     job: gang.job,
@@ -83,6 +86,14 @@ export function placeGang(state: State, command: PlaceGang, index: number): Appl
     const nodes = attempt.parts.map(({ node }) => node);
     endIdleTime(state, nodes, command.at);
   }
+  return APPLIED;
+}
+
+function failAtStart(state: State, job: JobRecord, reason: string, at: number): ApplyResult {
+  moveJob(state, {
+    ...job,
+    state: { kind: "failed", endedAt: at, exitCode: INFRASTRUCTURE_EXIT_CODE, reason },
+  });
   return APPLIED;
 }
 

@@ -39,9 +39,14 @@ export function withChain<One extends Submission>(
   const isNewCopy = asked.copiedFrom !== undefined && asked.copied === undefined;
   const spec = isNewCopy ? { ...asked, copied: { by: one.submittedBy, at: copiedAt } } : asked;
   const resumed = spec.resumes && view.job(spec.resumes.job);
-  const past = [...earlier, ...(resumed?.spec.follows ?? [])].filter(
-    (link) => !link.isContinued && endOf(view, resolve(view, spec, link)) !== "open",
-  );
+  // The chain of an awaited job will have ended before it.
+  const awaited = spec.resumes?.isAwaited && (resumed ?? view.array(spec.resumes.job));
+  const past = [
+    ...[...earlier, ...(resumed?.spec.follows ?? [])].filter(
+      (link) => endOf(view, resolve(view, spec, link)) !== "open",
+    ),
+    ...(awaited?.spec.follows ?? []),
+  ].filter((link) => !link.isContinued);
   const links: readonly Link[] = [
     ...(spec.orderOnly
       ? []

@@ -105,7 +105,9 @@ export class FileRecords implements FileView {
   }
 
   index(before: JobSummary | undefined, job: JobSummary): void {
-    const reads = isLive(job) && (job.spec.inputsFrom ?? job.spec.follows ?? job.steps) !== undefined;
+    const reads =
+      isLive(job) &&
+      (job.spec.inputsFrom ?? job.spec.follows ?? job.spec.resumes?.isAwaited ?? job.steps) !== undefined;
     if (reads) this.readers.set(job.id, job);
     else this.readers.delete(job.id);
     this.#indexExport(job);

@@ -55,6 +55,7 @@ export function neededInputs(view: StateView): ReadonlyMap<JobId, JobId> {
   };
   const readers = [...view.files.readers.values(), ...arrays];
   for (const { id, spec } of readers) for (const source of spec.inputsFrom ?? []) note(source, id);
+  for (const { id, spec } of readers) if (spec.resumes?.isAwaited) note(spec.resumes.job, id);
   for (const { id, inputsFrom = [] } of view.sweeps.values().filter(hasTrialsLeft))
     for (const source of inputsFrom) note(source, id);
   for (const [source, reader] of needed) {

@@ -71,8 +71,16 @@ function isAdoption(now: JobSummary, old: JobSummary, command?: Command): boolea
   return withoutSteps(now) === withoutSteps(old);
 }
 
-/** A job may change to another of its alternatives, and from a sweep to its best trial. Nothing else may change. */
+/**
+ * A job may change to another of its alternatives, and from a sweep to its best trial. It takes the chain of the job that it has
+ * waited to resume. Nothing else may change.
+ */
 function isSameRequest(now: JobSpec, old: JobSpec): boolean {
+  if (old.resumes?.isAwaited && now.resumes?.job === old.resumes.job && !now.resumes.isAwaited)
+    return (
+      canonicalJson({ ...commonTo(now), resumes: old.resumes, follows: [] }) ===
+      canonicalJson({ ...commonTo(old), follows: [] })
+    );
   if (now.inputsFrom !== old.inputsFrom)
     return JSON.stringify({ ...now, inputsFrom: old.inputsFrom }) === JSON.stringify(old);
   if (now.component?.main !== undefined) return canonicalJson(now) === canonicalJson(old);

@@ -407,7 +407,7 @@ export const JOB_OPTIONS: readonly JobOption[] = [
   },
   {
     flags: "--resume-from <job>",
-    help: "start from the checkpoint of this ended job, with its paths, or from the URL of an export",
+    help: "wait for this job to end, and start from its checkpoint, with its paths; or from the URL of an export",
     heading: "Restarts",
     property: "resumeFrom",
     toValue: (word: string) => (isUrl(word) ? parseStorage(word, "--resume-from") : word),

@@ -1,4 +1,5 @@
 import { defined } from "../../../model/defined.ts";
+import { isOnSharedStorage } from "../../../model/job/declared-saves.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
 import { isUrl } from "../../../model/job/locate-path.ts";
 import { declaresSaveOnNotice } from "../../../model/job/saves-on-notice.ts";
@@ -15,10 +16,10 @@ export async function resolveResumeFlags(
   if (isUrl(resumeFrom)) return { needsCopy: true };
   const [word = "", ...attempt] = resumeFrom.split("@");
   const job = await mesh.job(await jobNamed(mesh, word));
-  const { directory = "", shared = false } = job.checkpoint ?? {};
+  const { directory = "", shared = false } = findCheckpoint(job) ?? {};
   if (directory === "")
     throw new CliError(
-      `job ${job.id} has no checkpoint: ${job.checkpoint?.whyNone ?? "give a single job that has not been removed"}`,
+      `job ${job.id} has no checkpoint: ${job.checkpoint?.whyNone ?? "give a job or an array that was submitted with --checkpoint, and has not been removed"}`,
       EXIT.failed,
     );
   const spec = JSON.parse(job.specJson) as JobSpec;
@@ -46,8 +47,17 @@ export async function lacksFileList(mesh: Mesh, resumeFrom: unknown): Promise<bo
   return checkpoint?.shared === true && checkpoint.hasFileList !== true;
 }
 
-async function findSourceCheckpoint(mesh: Mesh, resumeFrom: unknown): Promise<Job["checkpoint"]> {
+type Checkpoint = Partial<NonNullable<Job["checkpoint"]>> | null;
+
+/** Of an array, only its tasks have checkpoints, all in the same place. */
+function findCheckpoint({ array, checkpoint, specJson }: Job): Checkpoint {
+  if (!array || specJson === "") return checkpoint;
+  const spec = JSON.parse(specJson) as JobSpec;
+  return spec.checkpoint ? { directory: spec.checkpoint.path, shared: isOnSharedStorage(spec) } : null;
+}
+
+async function findSourceCheckpoint(mesh: Mesh, resumeFrom: unknown): Promise<Checkpoint> {
   if (typeof resumeFrom !== "string" && typeof resumeFrom !== "number") return null;
   const [number] = /^\d+(?=@|$)/.exec(String(resumeFrom)) ?? [];
-  return number === undefined ? null : (await mesh.job(Number(number))).checkpoint;
+  return number === undefined ? null : findCheckpoint(await mesh.job(Number(number)));
 }

@@ -17,7 +17,7 @@ export type Outcome<Value = JobSpec> = Exclude<Verdict<Value>, { kind: "denied" 
 /** Asks admission for one call, and lets the daemon's other work have its turns meanwhile. */
 export class Admitter {
   readonly #context: ApiContext;
-  readonly #caller: Principal;
+  readonly caller: Principal;
   #admission: Admission;
   #isFresh = false;
 
@@ -26,7 +26,7 @@ export class Admitter {
     if (view.mesh === null)
       throw new CallError(status.UNAVAILABLE, "the mesh is still being created; try again shortly");
     this.#context = context;
-    this.#caller = caller;
+    this.caller = caller;
     this.#admission = new Admission(view, caller, context.now());
   }
 
@@ -38,7 +38,7 @@ export class Admitter {
     // A refusal is a read, so it must use the newest state.
     if (verdict.kind !== "admitted" && !this.#isFresh) {
       const store = await freshStore(this.#context);
-      this.#admission = new Admission(store.view(), this.#caller, this.#context.now());
+      this.#admission = new Admission(store.view(), this.caller, this.#context.now());
       this.#isFresh = true;
       return this.ask(question);
     }
@@ -59,10 +59,12 @@ export async function loadInputs(
   return inputs;
 }
 
-/** Reads the job that this one resumes, if any. */
+/** Reads the job or array that this one resumes, if any. */
 export async function loadResumed(store: Store, { resumes }: JobSpec): Promise<JobSpec | undefined> {
-  const found = resumes && store.view().job(resumes.job);
-  return found && ((await store.wholeJob(found))?.spec ?? remainsOf(found.spec));
+  if (resumes === undefined) return undefined;
+  const found = store.view().job(resumes.job);
+  if (found === undefined) return store.view().array(resumes.job)?.spec;
+  return (await store.wholeJob(found))?.spec ?? remainsOf(found.spec);
 }
 
 async function loadInput(store: Store, id: JobId): Promise<Input> {

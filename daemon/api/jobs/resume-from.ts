@@ -1,10 +1,13 @@
 import { status } from "@grpc/grpc-js";
+import type { JobId } from "../../../model/ids.ts";
 import { adviseResume } from "../../../model/job/advised-commands.ts";
 import { warnOfMissingKey, warnOfVariable } from "../../../model/job/bucket-advice.ts";
 import { bucketUrl } from "../../../model/job/export.ts";
-import type { JobRecord, JobSpec } from "../../../model/job/job.ts";
+import type { JobRecord, JobSpec, Submission } from "../../../model/job/job.ts";
 import type { Principal } from "../../../model/users/principal.ts";
 import { whyNotWhole } from "../../../state/components.ts";
+import { endOf } from "../../../state/dependencies.ts";
+import { formatOf } from "../../../state/format.ts";
 import { listExporters } from "../../../state/files/exports.ts";
 import { orderBucketTask } from "../../orders/bucket-order.ts";
 import { CallError } from "../../mesh/call-error.ts";
@@ -25,28 +28,51 @@ export async function resolveResumeFrom(
   const { resumes } = spec;
   if (resumes === undefined) return {};
   const store = await freshStore(context);
-  const found = store.view().job(resumes.job);
+  const view = store.view();
+  const [single, array] = [view.job(resumes.job), view.array(resumes.job)];
+  const found = single ?? array;
   if (found === undefined)
-    throw new CallError(
-      status.NOT_FOUND,
-      `resumeFrom: job ${resumes.job} does not exist, or is an array or a sweep`,
-    );
-  const ofSidecar = whyNotWhole(found);
-  if (ofSidecar !== null) throw new CallError(status.FAILED_PRECONDITION, `resumeFrom: ${ofSidecar}`);
-  if (isArray)
-    throw new CallError(
-      status.INVALID_ARGUMENT,
-      "resumeFrom: an array cannot resume from another job; submit a single job",
-    );
-  const whole = await store.wholeJob(found);
+    throw new CallError(status.NOT_FOUND, `resumeFrom: job ${resumes.job} does not exist, or is a sweep`);
+  const refuse = (why: string | null): void => {
+    if (why !== null) throw new CallError(status.FAILED_PRECONDITION, `resumeFrom: ${why}`);
+  };
+  refuse(whyNotWhole(single) ?? whyShapesDiffer(found.id, isArray, array !== undefined));
+  const mayAwait = formatOf(view) >= 11 && resumes.attempt === undefined;
+  if (isArray) refuse(whyTasksCannotResume(mayAwait, resumes, array?.spec));
+  const whole = single ? await store.wholeJob(single) : array;
   if (whole) await checkMayResume(store, whole, user);
-  const why = whole && whyOutOfReach(whole, spec);
-  if (why !== null) throw new CallError(status.FAILED_PRECONDITION, `resumeFrom: ${why}`);
+  refuse(whole ? whyOutOfReach(whole, spec) : null);
   const warning = whole && warnOfOtherDirectory(whole, spec);
+  const isOpen = endOf(view, found.id) === "open";
+  // The job would continue from files that were uploaded before the last save.
+  if (isArray && isOpen && warning)
+    refuse(`${warning}. Or submit this array once that has ended: gpumesh job wait ${found.id}`);
+  const isAwaited = isArray || (mayAwait && isOpen && !warning);
+  if (isAwaited && whole && whole.spec.checkpoint === undefined)
+    refuse(`job ${found.id} has no checkpoint: it was submitted without --checkpoint`);
   return {
-    resumes: { ...resumes, first: whole?.spec.resumes?.first ?? found.id },
+    resumes: { ...resumes, first: whole?.spec.resumes?.first ?? found.id, ...(isAwaited && { isAwaited }) },
     ...(warning && { warning }),
   };
+}
+
+/** One job at a time continues a run, so each task needs a run of its own. */
+function whyShapesDiffer(id: JobId, isArray: boolean, isSourceArray: boolean): string | null {
+  if (isArray === isSourceArray) return null;
+  return isArray
+    ? `an array can resume only another array, task by task; to start all tasks from the files of job ${id}, use --after ${id} and another checkpoint directory`
+    : `job ${id} is an array; submit an array with the same indexes, or resume one task: --resume-from ${id}_INDEX`;
+}
+
+function whyTasksCannotResume(
+  mayAwait: boolean,
+  { job, attempt }: NonNullable<JobSpec["resumes"]>,
+  source: JobSpec | undefined,
+): string | null {
+  if (source?.items !== undefined)
+    return `job ${job} is a map; to continue it: gpumesh job rerun ${job} --failed`;
+  if (attempt !== undefined) return `tasks resume from their newest checkpoints; leave out @${attempt}`;
+  return mayAwait ? null : "an array can resume once all nodes are upgraded: gpumesh mesh upgrade";
 }
 
 /** A restore masks nothing. */
@@ -63,14 +89,14 @@ export async function checkMayResume(
 }
 
 /** Null unless the source's checkpoint is on shared storage, and only the job's nodes can tell whether they have it. */
-function warnOfOtherDirectory(source: JobRecord, spec: JobSpec): string | null {
+function warnOfOtherDirectory(source: Submission, spec: JobSpec): string | null {
   const from = findSharedDirectory(source.spec);
   if (from === null || from === findSharedDirectory(spec)) return null;
   return `the checkpoint of job ${source.id} is on shared storage, and is not restored: this job cannot continue unless ${spec.checkpoint?.path} already has those files; ${adviseResume(source)} uses their directory`;
 }
 
 /** Why the new job would not find the source's checkpoint; null if it may. The mesh copies none from or to shared storage. */
-function whyOutOfReach({ id, spec: source }: JobRecord, spec: JobSpec): string | null {
+function whyOutOfReach({ id, spec: source }: Submission, spec: JobSpec): string | null {
   const from = findSharedDirectory(source);
   const to = findSharedDirectory(spec);
   // An uploaded folder may bring a shared checkpoint along.
