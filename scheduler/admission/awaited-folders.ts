@@ -18,7 +18,7 @@ interface Awaited {
 }
 
 /** A submission that is newer than all others. */
-const NEW_JOB = { id: jobId(Number.MAX_SAFE_INTEGER), requestId: "", submittedAt: 0, queuedFrom: 0 };
+export const NEW_JOB = { id: jobId(Number.MAX_SAFE_INTEGER), requestId: "", submittedAt: 0, queuedFrom: 0 };
 
 /** A fault if the job waits, directly or through others, for an unfinished job whose changes to its folder it would miss. */
 export function awaitedFolderFaults(

@@ -31,6 +31,7 @@ import { checkRequestId, freshStore, resultOf, storeOf, type ApiContext } from "
 import { CallError } from "../../mesh/call-error.ts";
 import { remarkOnLoss } from "../middleware/ownership.ts";
 import { applyChange, loadToRunAgain, whyUnchangeable } from "./resubmit-job.ts";
+import { checkNewChainSaves } from "./chain-saves.ts";
 import { parseAtOnce, parseUpdate } from "./parse-update.ts";
 import { joinWarnings } from "./warnings.ts";
 import { Admitter, type Outcome } from "./admit.ts";
@@ -163,6 +164,18 @@ async function checkNewContent(
   const { spec } = array ?? jobs[0] ?? {};
   if (spec === undefined) return;
   refuse(brokenDependency(store.view(), { ...spec, after }));
+  if (after.length > 0) {
+    const shape = store.view().array(id) ?? null;
+    const [fault] = await checkNewChainSaves(
+      store,
+      { spec: { ...spec, after }, array: shape },
+      submittedBy,
+      spec,
+    );
+    refuse(
+      fault ? `it has the checkpoint directory ${fault.found}. A new job can have ${fault.allowed}` : null,
+    );
+  }
   if (env.length + unset.length === 0) return;
   deny(submittedBy === by.name ? null : `only ${submittedBy} may change its variables`);
   deny(given(whyUnchangeable(store, { spec }, by) ?? undefined, (why) => `it ${why}`));

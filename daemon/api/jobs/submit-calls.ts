@@ -32,6 +32,7 @@ import { authorizeUploads } from "../data/authorize-upload.ts";
 import { readJob, type Place } from "../../../scheduler/admission/read-job.ts";
 import type { Admitted } from "../../../model/admitted.ts";
 import { Admitter, loadInputs, loadResumed } from "./admit.ts";
+import { checkChainSaves } from "./chain-saves.ts";
 import { sealVariables, withSecrets } from "./job-secrets.ts";
 import { pinExportedCheckpoint, resolveResumeFrom } from "./resume-from.ts";
 import { submitterFacts } from "./submitter-facts.ts";
@@ -149,11 +150,12 @@ async function submitAll(
     job.kind === "job" ? storeOf(context).view().madeByRequest(job.requestId) : null;
   const admitter = new Admitter(context, user);
   const jobs = linkJobs(parsed);
+  const submitted = jobs.filter((job) => job.kind === "job");
   const admitted = new Map<Verdict, AdmittedJob>();
   const faults = new Map<Verdict, Fault[]>();
   for (const job of jobs) {
     if (findKnown(job) !== null) continue;
-    const verdict = job.kind === "job" ? await admit(context, admitter, job) : job;
+    const verdict = job.kind === "job" ? await admit(context, admitter, job, submitted) : job;
     if (verdict.kind === "job") admitted.set(job, verdict);
     else faults.set(job, [...verdict.faults]);
   }
@@ -169,7 +171,7 @@ async function submitAll(
       const ofSaves = adviseDeclaringSaves(view, spec);
       warnings.set(job, joinWarnings(warning, ofFolders, ofExport, ofSaves, ofStop));
     }
-    const sourcesFirst = resolveNames(jobs.filter((job) => job.kind === "job")).keys();
+    const sourcesFirst = resolveNames(submitted).keys();
     await Promise.all(
       sourcesFirst.map(async (job) => {
         const final = admitted.get(job);
@@ -195,11 +197,19 @@ async function checkSources(context: ApiContext, { spec, array }: ParsedJob): Pr
   if (refusal !== null) throw new CallError(status.FAILED_PRECONDITION, refusal);
 }
 
-async function admit(context: ApiContext, admitter: Admitter, job: ParsedJob): Promise<AdmittedJob | Faults> {
+async function admit(
+  context: ApiContext,
+  admitter: Admitter,
+  job: ParsedJob,
+  submitted: readonly ParsedJob[] = [],
+): Promise<AdmittedJob | Faults> {
   const inputs = await loadInputs(storeOf(context), job.spec, job.links);
   const resumed = await loadResumed(storeOf(context), job.spec);
   const outcome = await admitter.ask((admission) => admission.submit(job.spec, inputs, job.links, resumed));
-  return outcome.kind === "faults" ? outcome : { ...job, spec: outcome.value };
+  if (outcome.kind === "faults") return outcome;
+  const admitted = { ...job, spec: outcome.value };
+  const faults = await checkChainSaves(storeOf(context), admitted, admitter.caller.name, submitted);
+  return faults.length > 0 ? { kind: "faults", faults } : admitted;
 }
 
 async function parseAll(
@@ -263,6 +273,8 @@ async function parse(
   const ofLimit = checkFailureLimit(spec, array !== null);
   if (ofLimit.length > 0) return { kind: "faults", faults: ofLimit };
   const map = requestedItems(request, spec);
+  if (map.items && spec.resumes)
+    return { kind: "faults", faults: [{ path: "resumeFrom", found: "a map", allowed: "a job or an array" }] };
   await authorizeUploads(context, user, [code.code, map.items?.content]);
   const { warning: ofSource, ...resumes } = await resolveResumeFrom(context, spec, array !== null, user);
   const complete = withSubmitterFacts(

@@ -37,7 +37,9 @@ it("a chain continues a training in one checkpoint directory, with the user's ed
   writeFileSync(join(project, "step"), "1");
   const first = await start("--checkpoint", "out", "--", `${train}; echo 5 >step; exit 1`);
   writeFileSync(join(project, "step"), "10");
-  const second = await start("--checkpoint", "out", "--after", `afternotok:${first}`, "--", train);
+  const next = ["--checkpoint", "out", "--after", `afternotok:${first}`];
+  await expect(start(...next, "--", train)).rejects.toThrow(`--resume-from ${first}`);
+  const second = await start(...next, "--resume-from", first, "--", train);
   const score = await start("--after", second, "--", "ls out; cat step");
   await mesh.succeeded(score);
   expect(await mesh.log(score)).toBe("step-11.pt\n10");
