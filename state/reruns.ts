@@ -49,7 +49,7 @@ export function isMeetable(view: StateView, dependency: Dependency, indexes?: In
 }
 
 /** Null unless the dependency is `aftercorr` and each task has one. */
-function listCounterparts(
+export function listCounterparts(
   view: StateView,
   { rule, job }: Dependency,
   indexes: IndexSet = [],
@@ -106,7 +106,7 @@ function findReruns(
 }
 
 /** The later reruns of the same first job or array, by its user or by this one, the newest first. */
-function listReruns(view: StateView, id: JobId, user: string): readonly JobId[] {
+export function listReruns(view: StateView, id: JobId, user: string): readonly JobId[] {
   const whole = view.job(id)?.spec.member?.array ?? id;
   const users = [user, (view.job(id) ?? view.array(id))?.submittedBy];
   const first = findFirst(view, id);
@@ -120,12 +120,12 @@ function listReruns(view: StateView, id: JobId, user: string): readonly JobId[] 
   return reruns;
 }
 
-function findFirst(view: StateView, id: JobId): JobId {
+export function findFirst(view: StateView, id: JobId): JobId {
   const spec = (view.job(id) ?? view.array(id))?.spec;
   return spec?.rerunOf ?? spec?.member?.array ?? id;
 }
 
-function findNewestRun(view: StateView, id: JobId, reruns: readonly JobId[]): JobId {
+export function findNewestRun(view: StateView, id: JobId, reruns: readonly JobId[]): JobId {
   const { member, trial } = view.job(id)?.spec ?? {};
   if (trial !== undefined) return view.trialsOf(trial.sweep).get(trial.index)?.id ?? id;
   if (member === undefined) return reruns[0] ?? id;

@@ -1,7 +1,8 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import type { JobId } from "../../../model/ids.ts";
-import { ChainBench, PROJECT } from "./chain.fixture.ts";
+import { ChainBench, PROJECT, toNumber } from "./chain.fixture.ts";
 import { changeJob } from "./change-job.ts";
+import { createSweep } from "./sweep-calls.ts";
 
 let mesh: ChainBench;
 beforeEach(() => void (mesh = new ChainBench()));
@@ -116,9 +117,19 @@ describe("the checkpoint directory of an earlier job is refused", () => {
     );
   });
 
-  it("in an update", async () => {
+  it("for a sweep", async () => {
+    const job = { ...OUT, command: "train", gpus: 1, after: [await mesh.ended(OUT)] };
+    const sweepFile = JSON.stringify({ name: "rates", parameters: { rate: { values: [1, 2] } }, job });
+    const request = { requestId: mesh.nextRequestId(), sweepFile, code: PROJECT, secrets: {} };
+    await expect(createSweep(mesh.context, request as never, mesh.user).then(toNumber)).rejects.toThrow(
+      /^job\.checkpoint.*stage2$/,
+    );
+  });
+
+  it("in an update and in a rerun", async () => {
     const [first, second] = [await mesh.ended(OUT), await mesh.submit(OUT)];
     const update = { requestId: mesh.nextRequestId(), jobId: second, action: "update", after: String(first) };
     await expect(changeJob(mesh.context, update as never, mesh.user)).rejects.toThrow("--checkpoint stage2");
+    await expect(mesh.rerun(second, { after: [first] })).rejects.toThrow("--checkpoint stage2");
   });
 });

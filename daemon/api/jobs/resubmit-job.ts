@@ -8,7 +8,7 @@ import { warnNewJobOfStop } from "../../../scheduler/explain/planned-stops.ts";
 import { warnOfKeptCounts } from "../../../jobfile/change-rules.ts";
 import type { ChangedSpec, SpecChange } from "../../../jobfile/change-spec.ts";
 import { changeComponents } from "../../../jobfile/components/change-components.ts";
-import { listChangedVariables, SettingError } from "../../../jobfile/settings.ts";
+import { listChangedVariables, nameProperty, SettingError } from "../../../jobfile/settings.ts";
 import { findDataSet, isNamed } from "../../../model/data/data-set.ts";
 import { text } from "../../../jobfile/schema/schema-parts.ts";
 import { adviseResume, formatJobNumber } from "../../../model/job/advised-commands.ts";
@@ -16,6 +16,7 @@ import { specBy } from "../../../model/job/alternatives.ts";
 import { separateComponents } from "../../../model/job/component-specs.ts";
 import { listComponents } from "../../../model/job/components.ts";
 import { defined } from "../../../model/defined.ts";
+import { listServers } from "../../../model/job/server.ts";
 import { isResubmittable } from "../../../model/job/sweep.ts";
 import { indexesOf, indexSet } from "../../../model/index-set.ts";
 import { listOwnDependencies, memberId, type JobArray } from "../../../model/job/job-array.ts";
@@ -39,6 +40,8 @@ import { authorityKeyOf, checkRequestId, freshStore, type ApiContext } from "../
 import { checkMayResume } from "./resume-from.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { Admitter, loadInputs, loadResumed } from "./admit.ts";
+import { checkNewChainSaves } from "./chain-saves.ts";
+import { chooseRuns } from "./newer-reruns.ts";
 import { findAny } from "./find-job.ts";
 import { inTurns } from "./in-turns.ts";
 import { sealVariables } from "./job-secrets.ts";
@@ -204,12 +207,24 @@ async function rerun(
     ...checkFailureLimit(changed.spec, array !== null),
   ];
   if (faults.length > 0) return { jobId: 0, faults };
-  const noted = noteSameSetups(changed.spec, unchanged, earlier.spec.resumes);
+  const noted = noteSameSetups(
+    withServers(store.view(), changed.spec, unchanged),
+    unchanged,
+    earlier.spec.resumes,
+  );
   const followed = followReruns(store.view(), { spec: noted, submittedBy: user.name }, array?.indexes);
   if ("why" in followed) throw refuseUnmet(jobId, changed.spec, followed);
+  const chosen = await chooseRuns(store, user, {
+    original: earlier,
+    spec: followed,
+    submittedBy: user.name,
+    indexes: array?.indexes,
+    changed: new Set(change?.set.map(nameProperty)),
+    isContinued: resume === true || failed === true,
+  });
   const endpoint = earlier.spec.data?.find(({ hub }) => hub)?.hub?.endpoint;
   const token = earlier.submittedBy === user.name ? openHubToken(store.view(), earlier) : undefined;
-  const pinned = await new SourcePinner(context, user).pin(followed, {
+  const pinned = await new SourcePinner(context, user).pin(chosen, {
     requestId,
     secrets: { HF_TOKEN: hubToken, [OWN_ENDPOINT_KEY]: hubEndpoint },
     earlier: { endpoint, token },
@@ -223,13 +238,15 @@ async function rerun(
   );
   if (outcome.kind === "faults") return { jobId: 0, faults: [...outcome.faults] };
   const job = { kind: "job", requestId, spec: outcome.value, array } as const;
+  const ofSaves = await checkNewChainSaves(store, job, user.name, earlier.spec);
+  if (ofSaves.length > 0) return { jobId: 0, faults: [...ofSaves] };
   const ofExport = await new ExportCheck(context).check(requestId, job.spec);
   const ofStop = warnNewJobOfStop(store.view(), job.spec, user.name, context.now());
   const ofFolders = warnOfSeparateFolders(job.spec);
   const warning = joinWarnings(
     changed.warning,
     warnOfLeftSweep(earlier),
-    warnOfFollowed(changed.spec, followed),
+    warnOfFollowed(noted, followed),
     warnOfKeptCounts(unchanged, spec),
     ofFolders,
     ofExport,
@@ -301,7 +318,7 @@ async function findOriginal(
 async function loadTaskSpec(store: Store, array: JobArray, task: JobSummary): Promise<JobSpec> {
   const whole = task.removed === undefined ? await store.wholeJob(task) : null;
   const { member: _, ...spec } = whole?.spec ?? array.spec;
-  return { ...spec, ...defined({ inputsFrom: array.spec.inputsFrom }) };
+  return { ...spec, ...defined({ inputsFrom: array.spec.inputsFrom, resumes: array.spec.resumes }) };
 }
 
 /** The variables and secrets that the tasks had. Throws a CallError if they differ in one that the rerun does not change. */
@@ -407,15 +424,35 @@ function hasOwnSecrets(spec: JobSpec): boolean {
   );
 }
 
-/** The job by its preferred alternative, with no tie to other jobs except its inputs and the dependencies that are not met. */
+/**
+ * The job by its preferred alternative. Its only ties to other jobs are its inputs, its servers, the dependencies that are not
+ * met, and a checkpoint that it has yet to take.
+ */
 function standalone(view: StateView, spec: JobSpec, array: ArrayShape | null): JobSpec {
-  const { after = [], resumes: _, resumeBucket: __, trial: ___, ...same } = specBy(spec);
+  const { after = [], resumes, resumeBucket: _, trial: __, ...rest } = specBy(spec);
+  const same = { ...rest, ...(resumes?.isAwaited && { resumes }) };
   const open = new Set(openDependencies(view, spec).map(({ job }) => job));
   const kept = after.filter(
     (one) =>
-      open.has(one.job) || spec.inputsFrom?.includes(one.job) || !isMeetable(view, one, array?.indexes),
+      one.rule === "ready" ||
+      open.has(one.job) ||
+      spec.inputsFrom?.includes(one.job) ||
+      !isMeetable(view, one, array?.indexes),
   );
   return kept.length === 0 ? same : { ...same, after: kept };
+}
+
+/**
+ * `--after` replaces the whole list, but a user who names only other jobs there has not meant to remove the servers. A list
+ * that only leaves out an ended server is the advice of `refuseUnmet`.
+ */
+function withServers(view: StateView, changed: JobSpec, unchanged: JobSpec): JobSpec {
+  const own = listOwnDependencies(changed);
+  if (own.length === 0 || listServers(changed).length > 0) return changed;
+  const before = new Set(unchanged.after?.map(nameDependency));
+  const hasNew = own.some((one) => !before.has(nameDependency(one)));
+  const servers = listServers(unchanged).filter((one) => hasNew || isMeetable(view, one));
+  return { ...changed, after: [...(changed.after ?? []), ...servers] };
 }
 
 function refuseResumeOfTasks(store: Store, id: number): CallError {
@@ -462,11 +499,13 @@ function refuseUnmet(id: number, spec: JobSpec, { dependency, why, command }: Un
         inputs.filter((one) => one !== dependency.job),
       ),
   ];
-  const first = command === undefined ? "" : `First run ${command}, and then this command again. `;
-  return new CallError(
-    status.FAILED_PRECONDITION,
-    `job ${id} was not rerun: ${why}. ${first}To rerun it without that dependency, add ${settings.filter(Boolean).join(" ")}`,
-  );
+  const sentences = [
+    `job ${id} was not rerun: ${why}`,
+    command && `First run ${command}, and then this command again`,
+    settings.some(Boolean) &&
+      `To rerun it without that dependency, add ${settings.filter(Boolean).join(" ")}`,
+  ];
+  return new CallError(status.FAILED_PRECONDITION, sentences.filter(Boolean).join(". "));
 }
 
 function nameDependency({ rule, job }: Dependency): string {

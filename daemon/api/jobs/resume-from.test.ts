@@ -80,3 +80,39 @@ it("needs a counterpart for each task", async () => {
   await expect(resume(single, { array: "0-1" })).rejects.toThrow("only another array");
   await expect(resume(array)).rejects.toThrow(`${array}_INDEX`);
 });
+
+it("cancels the job if there is no checkpoint in the end, and no rerun starts it from scratch", async () => {
+  const first = await mesh.submit(OUT);
+  const second = await resume(first);
+  mesh.run(first, 1);
+  expect(stateOf(second)).toMatchObject({
+    kind: "cancelled",
+    reason: expect.stringContaining("no checkpoint"),
+  });
+  await expect(mesh.rerun(second)).rejects.toThrow("no checkpoint");
+  const again = await mesh.rerun(first);
+  await expect(mesh.rerun(second)).rejects.toThrow(`--after after:${again}`);
+  const next = await mesh.rerun(second, { after: [`after:${again}`] });
+  mesh.train(again);
+  expect(mesh.train(next)).toBe(String(again));
+});
+it("starts repeated tasks from the same checkpoints", async () => {
+  const first = await mesh.submit({ ...OUT, array: "0-1" });
+  const second = await resume(first, { array: "0-1" });
+  for (const index of [0, 1]) mesh.train(memberId(first, index));
+  for (const index of [0, 1]) mesh.train(memberId(second, index), index);
+  const repeated = await mesh.rerun(second, {}, { failed: true });
+  expect(mesh.train(memberId(repeated, 1))).toBe(String(memberId(first, 1)));
+  expect(mesh.train(memberId(await mesh.rerun(memberId(second, 0)), 0))).toBe(String(memberId(first, 0)));
+});
+
+it("lets repeated tasks resume the repeated counterparts that they had waited for", async () => {
+  const first = await mesh.submit({ ...OUT, array: "0-1" });
+  const second = await resume(first, { array: "0-1", after: [`aftercorr:${first}`] });
+  for (const index of [0, 1]) mesh.train(memberId(first, index), index);
+  mesh.train(memberId(second, 0));
+  const again = memberId(await mesh.rerun(first, {}, { failed: true }), 1);
+  const next = memberId(await mesh.rerun(second, {}, { failed: true }), 1);
+  mesh.train(again);
+  expect(mesh.train(next)).toBe(String(again));
+});

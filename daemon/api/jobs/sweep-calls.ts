@@ -37,6 +37,7 @@ import { mayLookInto, isConfined, seenBy, type Principal } from "../../../model/
 import { isOver } from "../../../state/sweep-outcome.ts";
 import { Admitter, loadInputs } from "./admit.ts";
 import { describeGroupExport, describeSkippedExport } from "../../../scheduler/explain/export-status.ts";
+import { checkChainSaves } from "./chain-saves.ts";
 import { ExportCheck } from "./export-check.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
 import { lookUpDefaults } from "../../../model/pool/pool-rules.ts";
@@ -152,6 +153,9 @@ async function checkSample(
     first ??= outcome.value;
     await nextTurn();
   }
+  const ofSaves = first ? await checkChainSaves(store, { spec: first, array: null }, user.name) : [];
+  if (ofSaves.length > 0)
+    return { faults: ofSaves.map((fault) => ({ ...fault, path: `job.${fault.path}` })) };
   return defined({ first, warning: joinWarnings(...file.warnings, sample.warning) });
 }
 
