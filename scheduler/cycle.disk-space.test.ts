@@ -59,6 +59,24 @@ describe("a job that a node has refused for space", () => {
     expect(pool.node("dev1").suspicions).toBeUndefined();
   });
 
+  it.each([false, true])(
+    "names --order-only if it gets the files of a chain; with that option: %s",
+    (orderOnly) => {
+      const { pool } = withNeighbour(1, "crowded");
+      const folder = { copiedFrom: "/project" };
+      const train = pool.runOn("dev1", "carol", 1, folder);
+      pool.finish(train);
+      const after = [{ rule: "afterok", job: train }] as const;
+      const job = pool.ask("alice", 1, { ...folder, after, ...(orderOnly && { orderOnly }) });
+      pool.after(0);
+      const { summary = "" } = explainWait(pool.state, job, pool.now) ?? {};
+      expect([summary.includes("lacks disk space"), summary.includes("--order-only")]).toEqual([
+        true,
+        !orderOnly,
+      ]);
+    },
+  );
+
   it("waits until the node has the bytes, says so, and holds up no equal job", () => {
     const { pool } = withNeighbour(1, "crowded");
     const job = pool.ask("alice", 1);

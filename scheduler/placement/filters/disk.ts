@@ -15,6 +15,8 @@ export const disk: Filter = {
   explain: ({ record }, job) => {
     const { bytes = 0, isFinal } = findDiskShortage(job, record.id) ?? {};
     const cure = isFinal ? ": enlarge the disk, or delete files" : " beside its other jobs";
-    return `lacks disk space for the job's ${formatBytes(bytes)}${cure}`;
+    const hasChain = job.spec.follows?.some(({ isContinued }) => !isContinued) === true;
+    const ofChain = hasChain ? "; if it needs no files of earlier jobs, submit it with --order-only" : "";
+    return `lacks disk space for the job's ${formatBytes(bytes)}${cure}${ofChain}`;
   },
 };
