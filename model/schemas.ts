@@ -385,6 +385,8 @@ export const attempt = z.object({
   needsAuthentication: z.literal(true).exactOptional(),
   /** A cloud may take its nodes away, so the files that it writes into a home of the mesh are results. */
   keepsHomeFiles: z.literal(true).exactOptional(),
+  /** Its nodes list their copies to tell `noResults`. Otherwise the files of an upload count as possible results. */
+  listsResults: z.literal(true).exactOptional(),
   /** Its nodes that a pool has made at a provider. There, the same holds for the home of the daemon's user. */
   cloudNodes: z.array(name.transform(nodeId)).readonly().exactOptional(),
   /** Its program is not told of that checkpoint. */

@@ -415,6 +415,8 @@ const oneProgram = z.object({
    * Admission sets it. Absent in a job from before format 11 and in its reruns.
    */
   mergesInputs: z.literal(true).exactOptional(),
+  /** The limit on its chain counts the tasks that have left files, at its start, and not all tasks at its submit. Admission sets it. */
+  limitsChainAtStart: z.literal(true).exactOptional(),
   /** The first job or array that this one repeats, directly or through other reruns. */
   rerunOf: jobNumber.exactOptional(),
   /** The jobs, arrays and sweeps before it in its chain: see `withChain`. */

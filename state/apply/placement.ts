@@ -32,6 +32,7 @@ import { chooseCheckpoint } from "../resume-choice.ts";
 import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
 import { gpusWithCapacity, type FreeCapacity, afterGiving } from "../planning/free-capacity.ts";
+import { countsForChainLimit, whyChainIsTooLarge } from "../files/chain-limit.ts";
 import { locateInputs } from "../files/inputs.ts";
 import { findPinnedImage } from "./pin-image.ts";
 import { LOCAL_PROVIDER } from "../../model/pool/provider.ts";
@@ -75,7 +76,8 @@ export function placeGang(state: State, command: PlaceGang, index: number): Appl
     const gpus = inPool.flatMap(({ parts }) => parts).reduce((sum, part) => sum + part.gpus.length, 0);
     return stale(`${describeHolder(full)} may have no ${gpus} GPUs more of pool ${full.pool}`);
   }
-  if (resumed.whyNot !== undefined) return failAtStart(state, asked, resumed.whyNot, command.at);
+  const whyNot = resumed.whyNot ?? whyChainIsTooLarge(state, job);
+  if (whyNot !== null) return failAtStart(state, asked, whyNot, command.at);
   const ofWhole = { ...locateInputs(state, job, command.at), ...locateServers(state, job.spec) };
   const placed = gangs.map((gang) => ({
     job: gang.job,
@@ -180,6 +182,7 @@ function makeAttempt(state: State, { job, parts, launch }: Gang, command: PlaceG
     ...(job.history.some((past) => past.refusedDirectory) && { omitsDirectory: true }),
     ...(needsAuthentication && { needsAuthentication }),
     ...(parts.some(({ node }) => isRented(state, node)) && { keepsHomeFiles: true }),
+    ...(countsForChainLimit(state, job) && { listsResults: true }),
     ...(cloudNodes.length > 0 && { cloudNodes }),
   };
 }

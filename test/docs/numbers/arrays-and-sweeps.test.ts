@@ -7,11 +7,15 @@ import { INPUT_TASKS_MAX } from "../../../model/job/inputs.ts";
 import { ITEMS_MAX } from "../../../model/job/items.ts";
 import { ARRAY_INDEX_MAX } from "../../../model/job/job-array.ts";
 import { POINTS_MAX } from "../../../model/metrics/learning-curve.ts";
+import { CHAIN_TASKS_MAX } from "../../../state/files/chain-limit.ts";
 import { count, itStates, mebibytes } from "./stated.ts";
 
 itStates("docs/jobs/arrays.md", [`Indexes go from 0 to ${ARRAY_INDEX_MAX}`]);
 
-itStates("docs/reference/chains.md", [`with more than ${INPUT_TASKS_MAX} jobs`]);
+itStates("docs/reference/chains.md", [
+  `with more than ${INPUT_TASKS_MAX} jobs`,
+  `more than ${CHAIN_TASKS_MAX} of these`,
+]);
 
 itStates("docs/jobs/map.md", [
   `up to ${count(ITEMS_MAX)} items`,

@@ -1,10 +1,11 @@
-import { readlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, readlinkSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { open, type FileHandle } from "node:fs/promises";
 import { Socket } from "node:net";
 import { join } from "node:path";
 import { afterEach, expect, it, vi } from "vitest";
+import { unpackedMark } from "../../../../model/job/upload-list.ts";
 import { hasRebootMark } from "../../../artifacts/results/reboot-mark.ts";
-import { cleanUp, RUNS } from "../../testing/agent.fixture.ts";
+import { attemptOf, cleanUp, jobSpec, RUNS } from "../../testing/agent.fixture.ts";
 import { FAILS, nodeWith, pass } from "../../testing/part.fixture.ts";
 
 afterEach(cleanUp);
@@ -62,4 +63,28 @@ it("fails an attempt whose log the disk does not take", async () => {
     command: "saving",
     reason: expect.stringContaining("EIO"),
   });
+});
+
+it.each([
+  ["only reads its upload", true, () => undefined, true],
+  ["writes a file", true, (code: string) => writeFileSync(join(code, "row"), ""), false],
+  ["deletes a file", true, (code: string) => rmSync(join(code, "data")), false],
+  ["is not asked", false, () => undefined, false],
+])("a task that %s reports whether it has no results", async (_, isAsked, work, hasNone) => {
+  const spec = { ...jobSpec(1), code: { id: "a".repeat(64), bytes: 1, nodes: ["n1"] } };
+  const attempt = { ...(await attemptOf()), ...(isAsked && { listsResults: true as const }) };
+  const { part } = await nodeWith({ entry: { spec, attempt }, program: () => RUNS });
+  const code = join(part.handle.dir, "code");
+  mkdirSync(code, { recursive: true });
+  for (const name of ["task.sh", "data"]) writeFileSync(join(code, name), "");
+  writeFileSync(unpackedMark(code), "");
+  await part.prepare();
+  await part.start();
+  // The clock of the file system is coarse.
+  await expect
+    .poll(() => (writeFileSync(`${code}.now`, "."), statSync(`${code}.now`).mtimeMs))
+    .toBeGreaterThan(statSync(unpackedMark(code)).mtimeMs);
+  work(code);
+  await part.stop(0);
+  expect("noResults" in (part.report() ?? {})).toBe(hasNone);
 });

@@ -1,4 +1,4 @@
-import { readdir } from "node:fs/promises";
+import { access, readdir } from "node:fs/promises";
 import { errorMessage, hasErrorCode } from "../../../../runtime/errors.ts";
 import { CODE_FOLDER_NAME, isWithin, PREMADE_FOLDER_NAMES } from "../../../../launch/layout.ts";
 import { SHARED_FOLDER_NAME } from "../../../../launch/shared-folder.ts";
@@ -116,9 +116,24 @@ export async function beginHashing(
 
 /** As in the report that the attempt has stopped. */
 export async function hasNoResults(places: JobPlaces, entry: AssignedEntry): Promise<boolean> {
-  const { dir, folders } = writtenFolders(places, entry);
-  for (const folder of folders) if (await mayHaveResults(folder, dir)) return false;
+  const { dir, folders, user } = writtenFolders(places, entry);
+  for (const folder of folders) {
+    if (!(await mayHaveResults(folder, dir))) continue;
+    const mayList = entry.attempt.listsResults && folder.newerThan !== undefined && isOwn(folder.path, dir);
+    if (!mayList || !(await isUnchangedCopy(folder, user))) return false;
+  }
   return true;
+}
+
+/** False also if that cannot be told, as without the mark of the upload. */
+async function isUnchangedCopy(folder: WrittenFolder, user: string | undefined): Promise<boolean> {
+  try {
+    await access(folder.newerThan ?? "");
+    await using files = findFiles(folder, user);
+    return (await files.next()).done === true;
+  } catch {
+    return false;
+  }
 }
 
 /** Any other folder may be on a file system that hangs. */
