@@ -57,7 +57,16 @@ export function nameSubmit(
   return `${member?.array ?? trial?.sweep ?? job}.${attemptNumber}`;
 }
 
-export function setupFailure(job: string, { command, code, reason }: ReportedExit): string {
+export function setupFailure(
+  job: string,
+  { command, code, reason }: ReportedExit,
+  inputs: readonly { readonly job: number }[] = [],
+): string {
+  const earlier = inputs.at(-1)?.job;
+  const advice =
+    earlier === undefined
+      ? ""
+      : `. It ran among the files of job ${earlier}: if it makes a path that exists there, make that in $GPUMESH_SETUP_DIR instead, as in git clone URL $GPUMESH_SETUP_DIR/lib`;
   const said = reason === null ? "" : `: ${reason}`;
-  return `the set-up of the job's code ended with exit code ${code}${said}; full output: gpumesh job logs ${job} --command ${command}`;
+  return `the set-up of the job's code ended with exit code ${code}${said}; full output: gpumesh job logs ${job} --command ${command}${advice}`;
 }

@@ -187,6 +187,7 @@ it("says what a failed one has said last, and where the rest is", () => {
   expect(setupFailure("7", exit)).toBe(
     "the set-up of the job's code ended with exit code 1: ERROR: no x==9; full output: gpumesh job logs 7 --command setup-1",
   );
+  expect(setupFailure("7", exit, [{ job: 6 }])).toMatch(/the files of job 6: .* \$GPUMESH_SETUP_DIR/);
 });
 
 /** Sets up a job that has its own copy of these files. */

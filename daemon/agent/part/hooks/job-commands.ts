@@ -147,7 +147,7 @@ export class JobCommands implements PreparationHook {
       return served;
     }
     const exit = await ended;
-    return readyUnless(exit.code === 0 ? null : setupFailure(nameComponent(job), exit));
+    return readyUnless(exit.code === 0 ? null : setupFailure(nameComponent(job), exit, entry.attempt.inputs));
   }
 
   /** Runs the others one after the other. Returns why one failed, or null. */
