@@ -141,11 +141,17 @@ function planCopy(cli: Cli, name: string, folder: string, { workspace, fromJob =
     );
   return async (mesh) => {
     const from = formatJobSource({ ...source, folder });
-    const { content, files, source: pinned } = await mesh.putDataSetFromJob(name, from, { workspace });
+    const {
+      content,
+      files,
+      source: pinned,
+      warning,
+    } = await mesh.putDataSetFromJob(name, from, { workspace });
     note(
       cli,
       `${name} has ${files} ${files === 1 ? "file" : "files"}, ${formatBytes(content?.bytes ?? 0)}: copied from ${pinned}`,
     );
+    if (warning) note(cli, `warning: ${warning}`);
     return content ?? {};
   };
 }

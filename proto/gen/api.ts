@@ -144,6 +144,7 @@ import type { KeepResultsReply as _gpumesh_v1_KeepResultsReply, KeepResultsReply
 import type { KeptJoinToken as _gpumesh_v1_KeptJoinToken, KeptJoinToken__Output as _gpumesh_v1_KeptJoinToken__Output } from './gpumesh/v1/KeptJoinToken.ts';
 import type { KeptSecret as _gpumesh_v1_KeptSecret, KeptSecret__Output as _gpumesh_v1_KeptSecret__Output } from './gpumesh/v1/KeptSecret.ts';
 import type { KeptUpload as _gpumesh_v1_KeptUpload, KeptUpload__Output as _gpumesh_v1_KeptUpload__Output } from './gpumesh/v1/KeptUpload.ts';
+import type { LeftOutFiles as _gpumesh_v1_LeftOutFiles, LeftOutFiles__Output as _gpumesh_v1_LeftOutFiles__Output } from './gpumesh/v1/LeftOutFiles.ts';
 import type { Leftovers as _gpumesh_v1_Leftovers, Leftovers__Output as _gpumesh_v1_Leftovers__Output } from './gpumesh/v1/Leftovers.ts';
 import type { LeftoversRequest as _gpumesh_v1_LeftoversRequest, LeftoversRequest__Output as _gpumesh_v1_LeftoversRequest__Output } from './gpumesh/v1/LeftoversRequest.ts';
 import type { ListApiTokensReply as _gpumesh_v1_ListApiTokensReply, ListApiTokensReply__Output as _gpumesh_v1_ListApiTokensReply__Output } from './gpumesh/v1/ListApiTokensReply.ts';
@@ -490,6 +491,7 @@ export interface ProtoGrpcType {
       KeptJoinToken: MessageTypeDefinition<_gpumesh_v1_KeptJoinToken, _gpumesh_v1_KeptJoinToken__Output>
       KeptSecret: MessageTypeDefinition<_gpumesh_v1_KeptSecret, _gpumesh_v1_KeptSecret__Output>
       KeptUpload: MessageTypeDefinition<_gpumesh_v1_KeptUpload, _gpumesh_v1_KeptUpload__Output>
+      LeftOutFiles: MessageTypeDefinition<_gpumesh_v1_LeftOutFiles, _gpumesh_v1_LeftOutFiles__Output>
       Leftovers: MessageTypeDefinition<_gpumesh_v1_Leftovers, _gpumesh_v1_Leftovers__Output>
       LeftoversRequest: MessageTypeDefinition<_gpumesh_v1_LeftoversRequest, _gpumesh_v1_LeftoversRequest__Output>
       ListApiTokensReply: MessageTypeDefinition<_gpumesh_v1_ListApiTokensReply, _gpumesh_v1_ListApiTokensReply__Output>

@@ -2887,6 +2887,10 @@ interface SetDataSetReply__Output {
    * The version that it has taken, such as `job://12@save3/out/best`.
    */
   'source': (string);
+  /**
+   * Names the files that the job had in that folder, and that the data set lacks.
+   */
+  'warning': (string);
 }
 interface SetPersonReply__Output {
   'person': (Person__Output | null);

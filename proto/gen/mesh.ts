@@ -142,6 +142,7 @@ import type { KeptSecret as _gpumesh_v1_KeptSecret, KeptSecret__Output as _gpume
 import type { KeptUpload as _gpumesh_v1_KeptUpload, KeptUpload__Output as _gpumesh_v1_KeptUpload__Output } from './gpumesh/v1/KeptUpload.ts';
 import type { KnownMembers as _gpumesh_v1_KnownMembers, KnownMembers__Output as _gpumesh_v1_KnownMembers__Output } from './gpumesh/v1/KnownMembers.ts';
 import type { LeftBehind as _gpumesh_v1_LeftBehind, LeftBehind__Output as _gpumesh_v1_LeftBehind__Output } from './gpumesh/v1/LeftBehind.ts';
+import type { LeftOutFiles as _gpumesh_v1_LeftOutFiles, LeftOutFiles__Output as _gpumesh_v1_LeftOutFiles__Output } from './gpumesh/v1/LeftOutFiles.ts';
 import type { Leftovers as _gpumesh_v1_Leftovers, Leftovers__Output as _gpumesh_v1_Leftovers__Output } from './gpumesh/v1/Leftovers.ts';
 import type { LeftoversRequest as _gpumesh_v1_LeftoversRequest, LeftoversRequest__Output as _gpumesh_v1_LeftoversRequest__Output } from './gpumesh/v1/LeftoversRequest.ts';
 import type { ListAuditReply as _gpumesh_v1_ListAuditReply, ListAuditReply__Output as _gpumesh_v1_ListAuditReply__Output } from './gpumesh/v1/ListAuditReply.ts';
@@ -458,6 +459,7 @@ export interface ProtoGrpcType {
       KeptUpload: MessageTypeDefinition<_gpumesh_v1_KeptUpload, _gpumesh_v1_KeptUpload__Output>
       KnownMembers: MessageTypeDefinition<_gpumesh_v1_KnownMembers, _gpumesh_v1_KnownMembers__Output>
       LeftBehind: MessageTypeDefinition<_gpumesh_v1_LeftBehind, _gpumesh_v1_LeftBehind__Output>
+      LeftOutFiles: MessageTypeDefinition<_gpumesh_v1_LeftOutFiles, _gpumesh_v1_LeftOutFiles__Output>
       Leftovers: MessageTypeDefinition<_gpumesh_v1_Leftovers, _gpumesh_v1_Leftovers__Output>
       LeftoversRequest: MessageTypeDefinition<_gpumesh_v1_LeftoversRequest, _gpumesh_v1_LeftoversRequest__Output>
       ListAuditReply: MessageTypeDefinition<_gpumesh_v1_ListAuditReply, _gpumesh_v1_ListAuditReply__Output>

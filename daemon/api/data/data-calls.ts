@@ -16,6 +16,7 @@ import { authorizeOwned } from "../middleware/ownership.ts";
 import { mustBeOwn } from "../middleware/workspace-scope.ts";
 import { located } from "../../../state/artifacts/holders.ts";
 import { authorizeUploads } from "./authorize-upload.ts";
+import { defined } from "../../../model/defined.ts";
 import { pinJobFolder } from "./pin-job-folder.ts";
 
 export async function setDataSet(
@@ -50,9 +51,15 @@ export async function setDataSet(
       content,
       files: count,
       origin,
+      warning,
     } = await pinJobFolder(context, { from, requestId, isShared: true }, by);
     await set({ ...content, files: count });
-    return { content: { ...content, nodes: [...content.nodes] }, files: count, source: origin.source };
+    return {
+      content: { ...content, nodes: [...content.nodes] },
+      files: count,
+      source: origin.source,
+      ...defined({ warning }),
+    };
   }
   if (code === undefined && view.answerTo(requestId) === null) checkRemoval(view, name, workspace, by);
   const size = fileBytes !== undefined && { fileBytes };

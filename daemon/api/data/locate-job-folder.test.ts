@@ -24,13 +24,13 @@ function start(more: Partial<CheckpointRecord> = {}) {
     cluster.must({ kind: "noteCheckpoint", at: cluster.now, job, step });
   }
   const locate = (folder: string) => {
-    const { parts, checkpoint, mark } = locateJobFolder(
+    const { parts, checkpoint, checks } = locateJobFolder(
       cluster.state,
       cluster.job(job),
       parseJobSource(`job://1${folder}`)!,
       cluster.now,
     );
-    return { from: parts[0]?.files?.checkpoint?.tree?.[0] ?? "results", checkpoint, mark };
+    return { from: parts[0]?.files?.checkpoint?.tree?.[0] ?? "results", checkpoint, ...checks };
   };
   return { cluster, job, locate };
 }
@@ -38,7 +38,7 @@ function start(more: Partial<CheckpointRecord> = {}) {
 it("a save is its first snapshot, whose mark is checked for a folder beside its own", () => {
   const { locate } = start();
   expect(locate("@save1/out/step-5")).toEqual({ from: "1", checkpoint: 1 });
-  expect(locate("/out")).toEqual({ from: "1", checkpoint: 1 });
+  expect(locate("/out")).toEqual({ from: "1", checkpoint: 1, innerMark: "out/step-5/state.json" });
   expect(locate("/out/best")).toEqual({ from: "1", checkpoint: 1, mark: "out/step-5/state.json" });
 });
 
@@ -47,21 +47,28 @@ it("a cancelled job gives its last declared save for its checkpoint directory, a
   cluster.cancel(job);
   cluster.stop(job);
   expect(locate("/out/step-5")).toEqual({ from: "1", checkpoint: 1 });
-  for (const folder of ["/code/out", "/logs", ""]) expect(locate(folder)).toEqual({ from: "results" });
+  expect(locate("/code/out")).toEqual({ from: "results" });
+  const checked = {
+    from: "results",
+    unsavedFolder: "code/out",
+    savedAtMs: cluster.job(job).steps?.[0]?.declaredAt,
+  };
+  expect(locate("")).toEqual(checked);
+  expect(locate("/logs")).toEqual({ ...checked, namedFolder: "logs" });
 });
 
 it("a job that has succeeded gives its results", () => {
   const { cluster, job, locate } = start();
   cluster.exit(job, "dev1");
   cluster.stop(job);
-  expect(locate("/out/best")).toEqual({ from: "results" });
+  expect(locate("/out/best")).toEqual({ from: "results", namedFolder: "out/best" });
 });
 
 it("a cancelled job that marks no saves gives its results, and not an old save on notice", () => {
   const { cluster, job, locate } = start({ declaredBy: "exit" });
   cluster.cancel(job);
   cluster.stop(job);
-  expect(locate("/out/best")).toEqual({ from: "results" });
+  expect(locate("/out/best")).toEqual({ from: "results", namedFolder: "out/best" });
 });
 
 it("refuses the checkpoint directory of a job that was cancelled before its first named mark", () => {

@@ -13,6 +13,7 @@ import type { CheckpointRecord } from "../../../model/job/checkpoint.ts";
 import { takesSnapshots, declaredTime } from "../../../model/job/declared-saves.ts";
 import { isTerminal, type JobRecord } from "../../../model/job/job.ts";
 import { describeLostFiles } from "../../../model/job/results.ts";
+import type { CopyJobFolderRequest } from "../../../proto/gen/gpumesh/v1/CopyJobFolderRequest.ts";
 import type { JobFolderPart } from "../../../proto/gen/gpumesh/v1/JobFolderPart.ts";
 import { locatedCheckpoint } from "../../../state/artifacts/holders.ts";
 import { CatalogueLookup } from "../../../state/artifacts/lookup.ts";
@@ -33,7 +34,10 @@ export interface LocatedFolder {
   /** As in `CopyJobFolderRequest`. */
   readonly paths: readonly string[];
   /** As there too. */
-  readonly mark?: string;
+  readonly checks: Pick<
+    CopyJobFolderRequest,
+    "mark" | "innerMark" | "unsavedFolder" | "savedAtMs" | "namedFolder"
+  >;
   /** The next step if the job has no such folder. */
   readonly ifMissing: string;
 }
@@ -90,7 +94,8 @@ export function locateJobFolder(
   }));
   return {
     title: `${save.saveNumber === undefined ? "the checkpoint" : `save ${save.saveNumber}`} of job ${name}`,
-    ...defined({ checkpoint: save.saveNumber, mark: findOutsideMark(save, directory, source) }),
+    ...defined({ checkpoint: save.saveNumber }),
+    checks: locateMark(save, directory, source),
     parts,
     paths: [source.folder],
     ifMissing:
@@ -108,15 +113,7 @@ function findFinalSave(
   { folder }: JobSource,
 ): CheckpointRecord | undefined {
   const directory = findCheckpointFolder(job.spec);
-  const { checkpoint, checkpointMark } = job.spec;
-  const promisesMarks = checkpointMark !== undefined || checkpoint?.automatic !== true;
-  if (
-    !mayEndInSave(job, promisesMarks) ||
-    !takesSnapshots(job.spec) ||
-    !directory ||
-    !isWithin(folder, directory)
-  )
-    return undefined;
+  if (!mayHaveBegunSave(job) || !directory || !isWithin(folder, directory)) return undefined;
   // A job that has never marked may have trained far beyond a save on notice.
   const save = mayEndInSave(job) ? findNewestSave(steps.filter(({ attempt }) => attempt > 0)) : undefined;
   if (save !== undefined) return save;
@@ -127,6 +124,20 @@ function findFinalSave(
   );
 }
 
+function mayHaveBegunSave(job: JobRecord): boolean {
+  const { checkpoint, checkpointMark } = job.spec;
+  const promisesMarks = checkpointMark !== undefined || checkpoint?.automatic !== true;
+  return mayEndInSave(job, promisesMarks) && takesSnapshots(job.spec);
+}
+
+/** A wider folder than the checkpoint directory comes from the results, unless these have a save after the last declared one. */
+function checkForBegunSave(job: JobRecord): LocatedFolder["checks"] {
+  const directory = findCheckpointFolder(job.spec);
+  if (directory === null || !mayHaveBegunSave(job)) return {};
+  const savedAtMs = Math.max(0, ...(job.steps ?? []).flatMap((step) => declaredTime(step) ?? []));
+  return { unsavedFolder: posix.join("code", directory), savedAtMs };
+}
+
 /** The first snapshot that the job still has of it. */
 function findNewestSave(steps: readonly CheckpointRecord[]): CheckpointRecord | undefined {
   const saves = steps.filter(isReadableSave);
@@ -134,16 +145,17 @@ function findNewestSave(steps: readonly CheckpointRecord[]): CheckpointRecord | 
   return newest && saves.find((one) => declaredTime(one) === declaredTime(newest));
 }
 
-/** The path of the save's named mark, if that is in another folder. */
-function findOutsideMark(
+/** The path of the save's named mark, unless the folder is within the mark's own. */
+function locateMark(
   { markPath, declaredBy }: CheckpointRecord,
   directory: string | null,
   { folder }: JobSource,
-): string | undefined {
-  if (markPath === undefined || declaredBy === "success") return undefined;
+): LocatedFolder["checks"] {
+  if (markPath === undefined || declaredBy === "success") return {};
   const mark = posix.join(directory ?? "", markPath);
   const marked = mark.replace(/\/?[^/]*$/, "");
-  return isWithin(folder, marked) || isWithin(marked, folder) ? undefined : mark;
+  if (isWithin(folder, marked)) return {};
+  return isWithin(marked, folder) ? { innerMark: mark } : { mark };
 }
 
 function chooseSave(steps: readonly CheckpointRecord[], job: JobRecord, source: JobSource): CheckpointRecord {
@@ -189,6 +201,10 @@ function locateResults(view: StateView, job: JobRecord, { folder }: JobSource): 
     title: `job ${name}`,
     parts,
     paths: folder === "" ? ["code"] : [`code/${folder}`, folder],
+    // A path as `job files` lists it stands for the results as they are.
+    checks: isWithin(folder, "code")
+      ? {}
+      : { ...checkForBegunSave(job), ...(folder && inPlace === null && { namedFolder: folder }) },
     ifMissing:
       inPlace === null
         ? `to list its files: gpumesh job files ${name}`

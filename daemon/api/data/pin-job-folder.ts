@@ -2,6 +2,7 @@ import { hash } from "node:crypto";
 import { posix } from "node:path";
 import { status } from "@grpc/grpc-js";
 import {
+  findCheckpointFolder,
   formatJobSource,
   JOB_SOURCE_FORM,
   parseJobSource,
@@ -32,6 +33,8 @@ import { relayFirst, sourceAt } from "../jobs/relay-first.ts";
 import { selectJobs } from "../jobs/selection-calls.ts";
 import { authorizeRequest } from "../middleware/workspace-scope.ts";
 import { SlowWork, type WorkOrder } from "../slow-work.ts";
+import { describeOmissions } from "./describe-omissions.ts";
+import { findInheritance } from "./inherited-files.ts";
 import { adviseRerun, loadSourceJob, locateJobFolder, type LocatedFolder } from "./locate-job-folder.ts";
 
 /** Stands for the copy in a call that only checks. */
@@ -39,6 +42,8 @@ const NOT_COPIED: Code = { id: "0".repeat(64), bytes: 0, nodes: ["none"], tree: 
 
 export interface PinnedFolder extends Required<Pick<JobData, "content" | "origin">> {
   readonly files: number;
+  /** Names the files that the job had in that folder, and that the copy lacks. */
+  readonly warning?: string;
 }
 
 interface Wanted {
@@ -95,19 +100,30 @@ async function orderCopy(
   });
   const origin = { job: job.id, source: title, ...(hasSecrets && { hasSecrets }) };
   const writtenOnly = !mayLookInto(user, job.submittedBy);
+  const { namedFolder } = located.checks;
+  const inherited = namedFolder ? await findInheritance(context, job, namedFolder, user) : undefined;
+  const hidden = [...(isScreened && values ? [values] : []), ...(inherited?.values ?? [])];
   const request = {
     parts: located.parts.map((part) => withWrittenOnly(part, writtenOnly)),
     paths: [...located.paths],
-    ...defined({ mark: located.mark }),
-    ...(isScreened && values && { credentials: [...values.credentials], others: [...values.others] }),
+    ...located.checks,
+    ...(inherited && { inheritedJson: JSON.stringify(inherited.files) }),
+    credentials: hidden.flatMap(({ credentials }) => credentials),
+    others: hidden.flatMap(({ others }) => others),
   };
   const run: WorkOrder<PinnedFolder>["run"] = async (onProgress, signal) => {
     const reply = await copyOnAnyHolder(context, request, onProgress, signal).catch((error: unknown) => {
       throw describeFailure(store.view(), job, located, callErrorOf(error));
     });
-    if (reply.stored === null) throw describeRefusal(job, source, located, reply, isShared === true);
+    const lackingJob = reply.lackingJob || (inherited?.cutAt ?? 0);
+    const warning = namedFolder
+      ? describeOmissions(job, source, { ...reply, lackingJob }, !writtenOnly)
+      : undefined;
+    const ifMissing = warning ?? located.ifMissing;
+    if (reply.stored === null)
+      throw describeRefusal(job, source, { ...located, ifMissing }, reply, isShared === true);
     const { id, bytes, nodes } = reply.stored;
-    return { content: { id, bytes, nodes, tree: true }, origin, files: reply.files };
+    return { content: { id, bytes, nodes, tree: true }, origin, files: reply.files, ...defined({ warning }) };
   };
   return {
     key: hash("sha256", JSON.stringify([request, origin, isShared])),
@@ -208,23 +224,39 @@ function describeFailure(
 function describeRefusal(
   job: JobRecord,
   { folder }: JobSource,
-  { title, ifMissing, mark = "" }: LocatedFolder,
-  { isMissing, secretPath, unmarkedPath }: CopyJobFolderReply__Output,
+  { title, ifMissing, checks: { mark = "" } }: LocatedFolder,
+  { isMissing, secretPath, unmarkedPath, unsavedPath, lackingJob }: CopyJobFolderReply__Output,
   isShared: boolean,
 ): CallError {
+  const name = formatJobNumber(job);
+  const asTheyAre = formatJobSource({ job: name, folder: `code/${folder}` });
   if (isMissing)
     return new CallError(
       status.NOT_FOUND,
       `${title} has no files in ${folder || "its working directory"}; ${ifMissing}`,
     );
+  if (lackingJob)
+    return new CallError(
+      status.FAILED_PRECONDITION,
+      `${title} started with the files of job ${lackingJob}, which are no longer available as it had them, so ${folder} may be incomplete; for only the files that it has written, give ${asTheyAre}`,
+    );
+  if (unsavedPath) {
+    const { saveNumber } = job.steps?.findLast((step) => step.saveNumber !== undefined) ?? {};
+    const directory = findCheckpointFolder(job.spec) || folder;
+    const whole = saveNumber && formatJobSource({ job: name, checkpoint: saveNumber, folder: directory });
+    return new CallError(
+      status.FAILED_PRECONDITION,
+      `${title} wrote ${unsavedPath} after its last marked save, so it may have left half a save; give ${whole ? `${whole} for that save, or ` : ""}${asTheyAre} for its files as they are`,
+    );
+  }
   if (unmarkedPath)
     return new CallError(
       status.FAILED_PRECONDITION,
-      `${unmarkedPath} in ${folder} of ${title} was written after the mark ${mark}, so that folder may hold half a save. Name the folder ${posix.dirname(mark)}, or have the program touch $GPUMESH_CHECKPOINT_MARK after all of its writes. Once the job has ended, ${formatJobSource({ job: formatJobNumber(job), folder: `code/${folder}` })} gives the files as they are`,
+      `${unmarkedPath} in ${folder} of ${title} was written after the mark ${mark}, so that folder may hold half a save. Name the folder ${posix.dirname(mark)}, or have the program touch $GPUMESH_CHECKPOINT_MARK after all of its writes. Once the job has ended, ${asTheyAre} gives the files as they are`,
     );
   const who = isShared ? "a data set would give it to other users" : `only ${job.submittedBy} gets that file`;
   return new CallError(
     status.FAILED_PRECONDITION,
-    `${secretPath} in ${folder || "the working directory"} of ${title} holds a secret, and ${who}; name a folder without it, or fetch the other files and upload them: gpumesh job files get ${formatJobNumber(job)} PATH`,
+    `${secretPath} in ${folder || "the working directory"} of ${title} holds a secret, and ${who}; name a folder without it, or fetch the other files and upload them: gpumesh job files get ${name} PATH`,
   );
 }

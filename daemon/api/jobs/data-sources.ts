@@ -7,6 +7,7 @@ import { describeSource, withPinnedSource } from "../../../model/data/data-set.t
 import { findHolder, findPersonalSecret } from "../../../model/secrets/personal.ts";
 import { HUB_TOKEN } from "../../../model/secrets/secret.ts";
 import { KEPT_OWNER, seal, unsealInMesh } from "../../security/sealing.ts";
+import { joinWarnings } from "./warnings.ts";
 import { pinJobFolder } from "../data/pin-job-folder.ts";
 import { parseJobSource } from "../../../model/data/job-source.ts";
 
@@ -24,6 +25,8 @@ export class SourcePinner {
   readonly #context: ApiContext;
   readonly #user: Principal;
   readonly #pinned = new Map<string, Promise<JobData>>();
+  /** By the `source` of an origin. */
+  readonly #warnings = new Map<string, string>();
 
   constructor(context: ApiContext, user: Principal) {
     this.#context = context;
@@ -55,6 +58,11 @@ export class SourcePinner {
     return { ...spec, data, hubToken: { sealed } };
   }
 
+  /** Names the files that the job's pinned `job://` sources lack. */
+  describeOmissions({ data = [] }: Pick<JobSpec, "data">): string | undefined {
+    return joinWarnings(...new Set(data.map(({ origin }) => origin && this.#warnings.get(origin.source))));
+  }
+
   async #pinSource(
     one: JobData,
     spec: JobSpec,
@@ -64,11 +72,12 @@ export class SourcePinner {
     if (login !== undefined && one.from?.startsWith(HUB_SCHEME))
       return pinHubSource(this.#context, one, spec, { ...login, requestId });
     if (one.content !== undefined) return one;
-    const { content, origin } = await pinJobFolder(
+    const { content, origin, warning } = await pinJobFolder(
       this.#context,
       { from: one.from ?? "", requestId, after: spec.after },
       this.#user,
     );
+    if (warning !== undefined) this.#warnings.set(origin.source, warning);
     return { ...one, content, origin, isPrivate: true };
   }
 

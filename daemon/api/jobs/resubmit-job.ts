@@ -224,7 +224,8 @@ async function rerun(
   });
   const endpoint = earlier.spec.data?.find(({ hub }) => hub)?.hub?.endpoint;
   const token = earlier.submittedBy === user.name ? openHubToken(store.view(), earlier) : undefined;
-  const pinned = await new SourcePinner(context, user).pin(chosen, {
+  const sources = new SourcePinner(context, user);
+  const pinned = await sources.pin(chosen, {
     requestId,
     secrets: { HF_TOKEN: hubToken, [OWN_ENDPOINT_KEY]: hubEndpoint },
     earlier: { endpoint, token },
@@ -245,6 +246,7 @@ async function rerun(
   const ofFolders = warnOfSeparateFolders(job.spec);
   const warning = joinWarnings(
     changed.warning,
+    sources.describeOmissions(pinned),
     warnOfLeftSweep(earlier),
     warnOfFollowed(noted, followed),
     warnOfKeptCounts(unchanged, spec),

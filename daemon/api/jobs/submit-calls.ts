@@ -301,7 +301,15 @@ async function parse(
     spec: { ...complete, ...resumeBucket },
     array: array && { ...array.array, ...(map.items && { maxFailures: map.items.maxFailures }) },
     references: findReferences(parsed.job),
-    ...defined({ warning: joinWarnings(parsed.warning, skippedExport, ofSource, resumeWarning) }),
+    ...defined({
+      warning: joinWarnings(
+        parsed.warning,
+        sources.describeOmissions(complete),
+        skippedExport,
+        ofSource,
+        resumeWarning,
+      ),
+    }),
   };
 }
 

@@ -53,7 +53,11 @@ export async function sweepSources(
   request: SourceRequest,
   sweep: ParsedSweep,
   user: Principal,
-): Promise<{ readonly data: readonly JobData[]; readonly secrets: readonly SealedSecret[] }> {
+): Promise<{
+  readonly data: readonly JobData[];
+  readonly secrets: readonly SealedSecret[];
+  readonly warning?: string | undefined;
+}> {
   const listSources = (index: number): readonly JobData[] => {
     const trial = sweep.trial(index);
     return trial.kind === "faults" ? [] : (trial.spec.data?.filter(({ from }) => from !== undefined) ?? []);
@@ -73,11 +77,13 @@ export async function sweepSources(
       );
     await nextTurn();
   }
-  const { data = [], hubToken } = await new SourcePinner(context, user).pin(
-    { ...first.spec, data: [...sources.values()] },
-    request,
-  );
-  return { data, secrets: hubToken ? [{ name: HUB_TOKEN, ...hubToken }] : [] };
+  const pinner = new SourcePinner(context, user);
+  const { data = [], hubToken } = await pinner.pin({ ...first.spec, data: [...sources.values()] }, request);
+  return {
+    data,
+    secrets: hubToken ? [{ name: HUB_TOKEN, ...hubToken }] : [],
+    warning: pinner.describeOmissions({ data }),
+  };
 }
 
 /** The caller's values for the secrets of the trials and the file's credentials, sealed; undefined if there are none. */

@@ -99,7 +99,7 @@ export async function createSweep(
   const ofExport = unchecked ?? (first && describeSkippedExport(storeOf(context).view(), first));
   const ofSaves = first && adviseDeclaringSaves(storeOf(context).view(), first);
   const ofFolders = first && warnOfSeparateFolders(first);
-  const warning = joinWarnings(ofFile, unfilled.warning, ofFolders, ofExport, ofSaves);
+  const warning = joinWarnings(ofFile, sources.warning, unfilled.warning, ofFolders, ofExport, ofSaves);
   const inputs = defined({ inputsFrom: first?.inputsFrom });
   const rights = { ...confinementOf(submittedBy), credential: submittedBy.credential };
   const sweep = { name, file, trials, atOnce, ...rules, ...attached, ...inputs, ...rights };

@@ -9,17 +9,24 @@ import { Interrupted } from "../../../transfer/faults.ts";
 import { BLOCK_BYTES, byPath, shownPath, storedPath, parentPath } from "../../../transfer/manifest.ts";
 import { WINDOW_BYTES, type Grant, type TransferStream } from "../../../transfer/stream.ts";
 import { chooseAmongNodes, type NodeVersion } from "../results/choose-among-nodes.ts";
-import { isShown, type FoundFile } from "../results/find-files.ts";
+import { isShown, TREE_CHANGES_NAME, type FoundFile } from "../results/find-files.ts";
 import { isLog, UnreadableResults } from "../results/made-results.ts";
 import { REBOOT_MARK } from "../results/reboot-mark.ts";
 import { selectFolder } from "../results/select-folder.ts";
 import type { StoredTree } from "../trees/block-store.ts";
 import { TreeBuilder } from "../trees/tree-builder.ts";
+import type { InheritedFiles } from "../../../model/data/inherited-files.ts";
+import { parseUploads } from "../../../model/job/upload-list.ts";
+import { BYPRODUCT, mayBeSave, toSeries } from "../../../transfer/save-names.ts";
+import type { InputFile, InputPart, ListedPart } from "../results/input-tree.ts";
+import { readList } from "../results/uploaded-files.ts";
+import { completeJobFolder, type Omissions } from "./complete-job-folder.ts";
 import { fetchManifest, listFiles } from "./copy-results.ts";
 import { errorMessage } from "../../../runtime/errors.ts";
 import { isWithin } from "../../../model/data/job-source.ts";
 
 const REQUESTS_AT_ONCE = 2_048;
+const CODE = "code/";
 
 /** As `JobFolderPart`. The node of a checkpoint's part is empty. */
 type FolderPart = NodeVersion["part"] & {
@@ -30,19 +37,42 @@ type FolderPart = NodeVersion["part"] & {
 
 export type GrantedPart = FolderPart & { readonly source: Grant };
 
+export interface GrantedParts {
+  readonly parts: readonly GrantedPart[];
+  /** The inherited parts that a node has, by `resultsKey`. */
+  readonly inputs: ReadonlyMap<string, Grant>;
+}
+
 export interface WantedFolder {
   /** As in `CopyJobFolderRequest`. */
   readonly paths: readonly string[];
   readonly mark?: string | undefined;
+  readonly innerMark?: string | undefined;
+  readonly unsavedFolder?: string | undefined;
+  readonly savedAtMs?: number;
+  readonly namedFolder?: string | undefined;
+  readonly inherited?: InheritedFiles | undefined;
+  /** The path of the job's list of uploads, if this node has it. */
+  readonly uploadList?: string | undefined;
   readonly values: MaskedValues;
 }
 
 export type FolderCopy =
-  | { readonly kind: "stored"; readonly id: string; readonly bytes: number; readonly files: number }
-  | { readonly kind: "missing" }
-  | { readonly kind: "secret" | "unmarked"; readonly path: string };
+  | {
+      readonly kind: "stored";
+      readonly id: string;
+      readonly bytes: number;
+      readonly files: number;
+      readonly omissions?: Omissions;
+    }
+  | { readonly kind: "missing"; readonly omissions?: Omissions }
+  | { readonly kind: "lacking"; readonly job: number }
+  | { readonly kind: "secret" | "unmarked" | "unsaved"; readonly path: string };
 
-type OpenPart = FolderPart & { readonly stream: Pick<TransferStream, "request"> };
+type Stream = Pick<TransferStream, "request">;
+type OpenPart = FolderPart & { readonly stream: Stream };
+/** Null if no node has that part. */
+type OpenInput = (part: InputPart) => Stream | null;
 
 interface Version extends FoundFile {
   readonly part: OpenPart;
@@ -50,6 +80,10 @@ interface Version extends FoundFile {
   readonly pathThere: string;
   /** Undefined if they are not known. */
   readonly blocks: readonly string[] | undefined;
+}
+
+interface InheritedVersion extends InputFile {
+  readonly version: Version;
 }
 
 /**
@@ -62,13 +96,21 @@ interface Version extends FoundFile {
 export async function copyJobFolder(
   tree: StoredTree,
   parts: readonly OpenPart[],
-  { paths, mark, values }: WantedFolder,
+  wanted: WantedFolder,
   progress: { readonly onSize: (bytes: number) => void; readonly onBytes: (bytes: number) => void },
+  openInput: OpenInput = () => null,
 ): Promise<FolderCopy> {
-  const versions = await listVersions(parts);
+  const { paths, mark, innerMark, values } = wanted;
+  const { versions, list } = await listVersions(parts);
+  if (innerMark !== undefined) dropLaterSaves(versions, storedPath(innerMark));
+  const added = await addInherited(versions, list, wanted, openInput);
+  if ("job" in added) return { kind: "lacking", job: added.job };
   const entries = await chooseEntries(versions, paths);
-  if (entries.length === 0) return { kind: "missing" };
+  if (entries.length === 0) return { kind: "missing", ...added };
   const files = entries.filter(({ link }) => link === "");
+  const unsaved = findUnsaved(files, wanted);
+  if (unsaved !== undefined)
+    return { kind: "unsaved", path: shownPath(unsaved.pathThere.slice(CODE.length)) };
   const unmarked = mark === undefined ? undefined : findUnmarked(files, versions.get(storedPath(mark))?.[0]);
   if (unmarked !== undefined) return { kind: "unmarked", path: shownPath(unmarked.path) };
   const bytes = files.reduce((sum, { size }) => sum + size, 0);
@@ -108,7 +150,74 @@ export async function copyJobFolder(
     }
   }
   // A job refers to it later, as to uploaded code.
-  return { kind: "stored", id: await builder.end({ isCode: true }), bytes, files: files.length };
+  return { kind: "stored", id: await builder.end({ isCode: true }), bytes, files: files.length, ...added };
+}
+
+/** Adds the job's inherited files to its own versions. Returns the files that the named folder still lacks, or the job whose files are gone. */
+async function addInherited(
+  versions: Map<string, readonly Version[]>,
+  readChanges: () => Promise<string>,
+  { namedFolder, inherited, uploadList }: WantedFolder,
+  openInput: OpenInput,
+): Promise<{ readonly omissions?: Omissions } | { readonly job: number }> {
+  if (namedFolder === undefined) return {};
+  const folder = storedPath(namedFolder);
+  const has = (path: string): boolean => versions.keys().some((one) => isWithin(one, path));
+  const isOneFile = versions.get(CODE + folder)?.every(({ link }) => link === "") === true;
+  if (isOneFile || (has(folder) && !has(CODE + folder))) return {};
+  const completion = await completeJobFolder<InheritedVersion>({
+    folder,
+    written: new Set(
+      versions.keys().flatMap((path) => (path.startsWith(CODE) ? [path.slice(CODE.length)] : [])),
+    ),
+    list: await readChanges(),
+    uploads: uploadList === undefined ? undefined : parseUploads(readList(uploadList)),
+    inherited,
+    listPart: (part) => listInput(part, openInput(part)),
+    isEqual: (one, other) => isEqual(one.version, other.version),
+  });
+  if (completion.kind === "lacking") return completion;
+  for (const [path, { version }] of completion.files) versions.set(CODE + path, [version]);
+  return { omissions: completion.omissions };
+}
+
+async function listInput(
+  part: InputPart,
+  stream: Stream | null,
+): Promise<ListedPart<InheritedVersion> | null> {
+  if (stream === null) return null;
+  const { versions, list } = await listVersions([{ job: part.job, node: part.node, prefix: "", stream }]);
+  const files = [...versions.values()].flat().map((version) => {
+    const { path, size, changedAtMs, link } = version;
+    return { path: path.slice(CODE.length), size, changedAtMs, link, part, version };
+  });
+  return { part, files, list: await list() };
+}
+
+/** The snapshot of a save may hold the beginning of the next, in a folder that differs only in its numbers. */
+function dropLaterSaves(versions: Map<string, readonly Version[]>, mark: string): void {
+  const [folder, markedAt = Infinity] = [parentPath(mark), versions.get(mark)?.[0]?.changedAtMs];
+  const depth = folder.split("/").length;
+  const bySave = Map.groupBy(versions, ([path]) => path.split("/").slice(0, depth).join("/"));
+  for (const [other, ofSave] of bySave) {
+    if (other === folder || toSeries(other) !== toSeries(folder)) continue;
+    const isLater = ofSave.every(([, ofPath]) =>
+      ofPath.every((one) => one.link !== "" || one.changedAtMs >= markedAt),
+    );
+    if (isLater) for (const [path] of ofSave) versions.delete(path);
+  }
+}
+
+function findUnsaved(
+  files: readonly Version[],
+  { unsavedFolder, savedAtMs = 0 }: WantedFolder,
+): Version | undefined {
+  if (unsavedFolder === undefined) return undefined;
+  const folder = storedPath(unsavedFolder);
+  return files.find(
+    ({ pathThere: path, changedAtMs }) =>
+      changedAtMs > savedAtMs && isWithin(path, folder) && mayBeSave(path) && !BYPRODUCT.test(path),
+  );
 }
 
 /** A named mark vouches for its own folder, into which a link may lead, and for older files. */
@@ -122,9 +231,11 @@ function findUnmarked(files: readonly Version[], mark: Version | undefined): Ver
   );
 }
 
-/** The versions of each path, of which a gang with separate folders may have several. */
-async function listVersions(parts: readonly OpenPart[]): Promise<ReadonlyMap<string, readonly Version[]>> {
-  const versions: Version[] = [];
+/** The versions of each path, of which a gang with separate folders may have several. `list` reads the parts' `TREE_CHANGES_NAME`. */
+async function listVersions(
+  parts: readonly OpenPart[],
+): Promise<{ readonly versions: Map<string, readonly Version[]>; readonly list: () => Promise<string> }> {
+  const [versions, lists]: [Version[], Version[]] = [[], []];
   for (const part of parts) {
     const [manifest, prefix] = [await fetchManifest(part.stream), storedPath(part.prefix)];
     for await (const file of listFiles(part.stream)) {
@@ -132,12 +243,25 @@ async function listVersions(parts: readonly OpenPart[]): Promise<ReadonlyMap<str
         throw new UnreadableResults(
           "they may be truncated, because their node rebooted before it had synced them",
         );
+      if (file.path === CODE + TREE_CHANGES_NAME && file.link === "")
+        lists.push({ ...file, pathThere: file.path, part, blocks: undefined });
       if (!isShown(file) || (part.except !== undefined && file.path.startsWith(part.except))) continue;
       const blocks = file.blocks ?? manifest.find(file.path, file)?.blocks;
       versions.push({ ...file, path: prefix + file.path, pathThere: file.path, part, blocks });
     }
   }
-  return Map.groupBy(versions, ({ path }) => path);
+  return { versions: Map.groupBy(versions, ({ path }) => path), list: () => readText(lists) };
+}
+
+/** In latin1, with a zero after each file. */
+async function readText(files: readonly Version[]): Promise<string> {
+  const reader = new ReadAhead(files);
+  let text = "";
+  for (const file of files) {
+    for await (const piece of reader.read(file)) text += piece.toString("latin1");
+    text += "\0";
+  }
+  return text;
 }
 
 /** The files and links of the first path that has any, each with its path in the new tree. */

@@ -35,7 +35,8 @@ import { Grants, type GrantedTransfer } from "./grants.ts";
 import { serveResults } from "./serve-results.ts";
 import { serveBlocks, serveTreeFiles, Upload, type UploadedRoot } from "./tree-services.ts";
 import type { HubDownload } from "../trees/hub-download.ts";
-import { copyJobFolder, type GrantedPart, type WantedFolder } from "./copy-job-folder.ts";
+import { resultsKey } from "../../../model/job/results.ts";
+import { copyJobFolder, type GrantedParts, type WantedFolder } from "./copy-job-folder.ts";
 
 const PIECE_BYTES = 262_144;
 
@@ -64,7 +65,7 @@ export interface Pull extends WrittenTree, Network {
   readonly lane: Lane;
 }
 
-type FolderOrder = WrittenTree & Network & WantedFolder & { readonly parts: readonly GrantedPart[] };
+type FolderOrder = WrittenTree & Network & WantedFolder & GrantedParts;
 
 const folderSizes = new Map<string, Promise<number>>();
 let endUnpack: Awaited<ReturnType<typeof beginUnpack>> = null;
@@ -169,7 +170,11 @@ export const calls = {
       ...part,
       stream: stack.adopt(dial(source, input, signal), (stream) => stream.close()),
     }));
-    return await copyJobFolder(createTree(input), parts, input, { onSize: size.resolve, onBytes });
+    const progress = { onSize: size.resolve, onBytes };
+    return await copyJobFolder(createTree(input), parts, input, progress, ({ job, attempt, node }) => {
+      const source = input.inputs.get(resultsKey(job, attempt, node));
+      return source ? stack.adopt(dial(source, input, signal), (stream) => stream.close()) : null;
+    });
   },
 
   /** The size of the folder that the call before it copies into this tree, once that is listed. */

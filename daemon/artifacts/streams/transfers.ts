@@ -40,7 +40,7 @@ import type { Damage, Repair } from "../results/check-results.ts";
 import type { calls, Network, Pull } from "./transfer-worker.ts";
 import type { UploadedRoot } from "./tree-services.ts";
 import type { HubDownload, HubOutcome } from "../trees/hub-download.ts";
-import type { FolderCopy, GrantedPart, WantedFolder } from "./copy-job-folder.ts";
+import type { FolderCopy, GrantedParts, WantedFolder } from "./copy-job-folder.ts";
 
 const GRANT_MS_MAX = 15_000;
 const LABEL_FILE = "label.json";
@@ -185,14 +185,14 @@ export class Transfers {
    * @param askForParts is called for each try
    */
   async copyJobFolder(
-    askForParts: () => Promise<readonly GrantedPart[]>,
+    askForParts: () => Promise<GrantedParts>,
     wanted: WantedFolder,
     progress: Progress & { readonly onSize: (bytes: number) => void },
   ): Promise<FolderCopy> {
     const name = UPLOAD_PREFIX + randomBytes(8).toString("hex");
     const tree = { store: this.store, name, freeBytesMin: this.#options.measureFreeBytesMin() };
     const copying = resume(this.#countIncoming(progress), async (context) => {
-      const order = { ...wanted, ...tree, ...this.network(), parts: await askForParts() };
+      const order = { ...wanted, ...tree, ...this.network(), ...(await askForParts()) };
       const [copy] = await Promise.all([
         this.#worker.call("copyJobFolder", order, context),
         this.#worker.call("measureJobFolder", name).then(progress.onSize),

@@ -13,11 +13,17 @@ import { CallError, callErrorOf } from "../../mesh/call-error.ts";
 import { abortedBy } from "../../mesh/server-streams.ts";
 import type { NodeStorage } from "./open-storage.ts";
 import { BESIDE_PREFIX } from "../../checkpoints/beside/beside-paths.ts";
+import { inheritedFiles, type InheritedFiles } from "../../../model/data/inherited-files.ts";
+import { resultsKey } from "../../../model/job/results.ts";
+import type { Omissions } from "../../artifacts/streams/complete-job-folder.ts";
+import type { HeldResults } from "./held-results.ts";
+import { existsSync } from "node:fs";
+import type { JobFolderPart } from "../../../proto/gen/gpumesh/v1/JobFolderPart.ts";
 import { Interrupted } from "../../../transfer/faults.ts";
 
 const REPORT_EVERY_MS = 500;
 
-type Stores = Pick<NodeStorage, "mesh" | "transfers">;
+type Stores = Pick<NodeStorage, "mesh" | "transfers"> & { readonly heldResults: Pick<HeldResults, "find"> };
 
 /** Stores a folder of a job as a tree on this node and on a second one. */
 export function jobFolderCall(stores: Stores): Pick<PeerHandlers, "CopyJobFolder"> {
@@ -37,7 +43,7 @@ export function jobFolderCall(stores: Stores): Pick<PeerHandlers, "CopyJobFolder
 
 async function copyFolder(
   stores: Stores,
-  { parts, paths, mark, credentials, others }: CopyJobFolderRequest__Output,
+  { parts, credentials, others, inheritedJson, ...wanted }: CopyJobFolderRequest__Output,
   onPhase: (describe: () => string) => void,
   signal: AbortSignal,
 ): Promise<CopyJobFolderReply> {
@@ -58,10 +64,15 @@ async function copyFolder(
       source: await askAnyHolder(stores, part),
     };
   };
+  const inherited = inheritedJson === undefined ? undefined : inheritedFiles.parse(JSON.parse(inheritedJson));
+  const uploadList = wanted.namedFolder === undefined ? undefined : await findUploadList(stores, parts);
   let meter = new ProgressMeter(0);
   const copy = await transfers.copyJobFolder(
-    () => Promise.all(parts.map(openPart)),
-    { paths, mark, values: { credentials, others } },
+    async () => ({
+      inputs: await askForInputs(stores, inherited),
+      parts: await Promise.all(parts.map(openPart)),
+    }),
+    { ...wanted, inherited, uploadList, values: { credentials, others } },
     {
       signal,
       onBytes: (bytes) => meter.add(bytes),
@@ -71,9 +82,9 @@ async function copyFolder(
       },
     },
   );
-  if (copy.kind === "missing") return { isMissing: true };
-  if (copy.kind !== "stored")
-    return copy.kind === "secret" ? { secretPath: copy.path } : { unmarkedPath: copy.path };
+  if (copy.kind === "missing") return { isMissing: true, ...presentOmissions(copy.omissions) };
+  if (copy.kind === "lacking") return { lackingJob: copy.job };
+  if (copy.kind !== "stored") return { [`${copy.kind}Path`]: copy.path };
 
   const { id, bytes, files } = copy;
   const sending = new ProgressMeter(bytes);
@@ -86,13 +97,52 @@ async function copyFolder(
     sending.add(total - sentBytes);
     sentBytes = total;
   });
-  return { stored: { id, bytes, nodes }, files };
+  return { stored: { id, bytes, nodes }, files, ...presentOmissions(copy.omissions) };
+}
+
+/** A folder to which the question does not apply lacks no uploads. */
+function presentOmissions(
+  { uploads, saves, lackingJob }: Omissions = { uploads: { count: 0, paths: [] } },
+): CopyJobFolderReply {
+  const toMessage = (files: Omissions["saves"]) => files && { count: files.count, paths: [...files.paths] };
+  return defined({ uploads: toMessage(uploads), saves: toMessage(saves), lackingJob });
+}
+
+/** Only the node that ran the job has it. */
+async function findUploadList(
+  { heldResults }: Stores,
+  [first]: readonly JobFolderPart__Output[],
+): Promise<string | undefined> {
+  const results = first?.files && (await heldResults.find(first.files));
+  const list = results?.isCopy ? undefined : results?.folders.find(({ name }) => name === "code")?.newerThan;
+  return list !== undefined && existsSync(list) ? list : undefined;
+}
+
+/** Leaves out the parts that no node has. An upload that an earlier job has only touched is none of its files. */
+async function askForInputs(
+  stores: Stores,
+  inherited: InheritedFiles | undefined,
+): Promise<ReadonlyMap<string, Grant>> {
+  const grants = new Map<string, Grant>();
+  for (const { job: jobId, attempt, node, holders } of inherited?.inputs.flatMap(({ parts }) => parts) ??
+    []) {
+    const files = { jobId, attempt, node, names: ["code"], writtenOnly: true };
+    try {
+      grants.set(
+        resultsKey(jobId, attempt, node),
+        await askAnyHolder(stores, { files, holders: [...holders] }),
+      );
+    } catch (error) {
+      if (callErrorOf(error).code !== status.NOT_FOUND) throw error;
+    }
+  }
+  return grants;
 }
 
 /** This node comes first. The error is NOT_FOUND only if all holders say so. */
 async function askAnyHolder(
   { mesh, transfers }: Stores,
-  { files, holders }: JobFolderPart__Output,
+  { files, holders = [] }: JobFolderPart,
 ): Promise<Grant> {
   let fault = new CallError(status.NOT_FOUND, "no node has them");
   for (const node of holders.toSorted((a, b) => Number(b === mesh.self) - Number(a === mesh.self)))

@@ -98,7 +98,7 @@ export function holderCalls(options: HolderOptions) {
           yield piece;
         }
       }),
-    ...jobFolderCall(options),
+    ...jobFolderCall({ ...options, heldResults }),
     LocateFiles: unary((call) => locateOnLeader(context, call.request.jobId)),
     GetMaskedValues: unary(async ({ request }) => {
       const view = (await freshStore(context)).view();

@@ -1,6 +1,7 @@
 // Original file: proto/gpumesh/v1/job-folders.proto
 
 import type { Content as _gpumesh_v1_Content, Content__Output as _gpumesh_v1_Content__Output } from '../../gpumesh/v1/Content.ts';
+import type { LeftOutFiles as _gpumesh_v1_LeftOutFiles, LeftOutFiles__Output as _gpumesh_v1_LeftOutFiles__Output } from '../../gpumesh/v1/LeftOutFiles.ts';
 import type { Long } from '@grpc/proto-loader';
 
 /**
@@ -25,6 +26,22 @@ export interface CopyJobFolderReply {
    * Instead of `stored`: the path of a file that is newer than `mark`.
    */
   'unmarkedPath'?: (string);
+  /**
+   * Instead of `stored`: the path of a file that is newer than `saved_at_ms`.
+   */
+  'unsavedPath'?: (string);
+  /**
+   * The job has inherited files of this one, which are not available. With `stored`, it could start without them.
+   */
+  'lackingJob'?: (number | string | Long);
+  /**
+   * The job's unchanged uploads in `named_folder`. Absent if this node lacks their list.
+   */
+  'uploads'?: (_gpumesh_v1_LeftOutFiles | null);
+  /**
+   * Its inherited saves there.
+   */
+  'saves'?: (_gpumesh_v1_LeftOutFiles | null);
 }
 
 /**
@@ -49,4 +66,20 @@ export interface CopyJobFolderReply__Output {
    * Instead of `stored`: the path of a file that is newer than `mark`.
    */
   'unmarkedPath': (string);
+  /**
+   * Instead of `stored`: the path of a file that is newer than `saved_at_ms`.
+   */
+  'unsavedPath': (string);
+  /**
+   * The job has inherited files of this one, which are not available. With `stored`, it could start without them.
+   */
+  'lackingJob': (number);
+  /**
+   * The job's unchanged uploads in `named_folder`. Absent if this node lacks their list.
+   */
+  'uploads': (_gpumesh_v1_LeftOutFiles__Output | null);
+  /**
+   * Its inherited saves there.
+   */
+  'saves': (_gpumesh_v1_LeftOutFiles__Output | null);
 }

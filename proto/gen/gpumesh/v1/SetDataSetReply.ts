@@ -13,6 +13,10 @@ export interface SetDataSetReply {
    * The version that it has taken, such as `job://12@save3/out/best`.
    */
   'source'?: (string);
+  /**
+   * Names the files that the job had in that folder, and that the data set lacks.
+   */
+  'warning'?: (string);
 }
 
 /**
@@ -25,4 +29,8 @@ export interface SetDataSetReply__Output {
    * The version that it has taken, such as `job://12@save3/out/best`.
    */
   'source': (string);
+  /**
+   * Names the files that the job had in that folder, and that the data set lacks.
+   */
+  'warning': (string);
 }
