@@ -30,7 +30,7 @@ import {
   RULES,
   type Review,
 } from "./rules.ts";
-import { withSharing } from "./sharing.ts";
+import { choosesSharing, withSharing } from "./sharing.ts";
 import { withUploadedData } from "../../model/data/project-data.ts";
 import { hasOwnFiles, type ExportTarget } from "../../model/job/export.ts";
 import { remainsOf } from "../../model/job/removal.ts";
@@ -52,7 +52,7 @@ interface StoredJob {
   readonly spec: JobSpec;
 }
 
-interface Details extends Partial<Pick<Review, "inputs" | "links" | "isPriorityGranted">> {
+interface Details extends Partial<Pick<Review, "inputs" | "links" | "isPriorityGranted" | "sharesUnasked">> {
   /** The job belongs to a sweep that the mesh has accepted. */
   readonly isAccepted?: boolean;
   /** When that sweep was submitted (Unix ms). */
@@ -168,8 +168,12 @@ export class Admission {
       submitter,
     );
     const spec = this.#withPersonalSecrets(confined, submitter, details.submittedAt);
+    const isStored = details.isAccepted === true || (asked.rerunOf !== undefined && asked.shared === true);
+    const sharesUnasked = spec.shared === true && !choosesSharing(asked) && !isStored;
     return decide(spec, this.#listDenials(spec, submitter), () =>
-      this.#listFaults(spec, submitter.name, details).map((fault) => blameDefault(spec, fault)),
+      this.#listFaults(spec, submitter.name, { ...details, sharesUnasked }).map((fault) =>
+        blameDefault(spec, fault),
+      ),
     );
   }
 
@@ -220,6 +224,7 @@ export class Admission {
       submittedBy,
       inputs: details.inputs ?? [],
       links: details.links ?? [],
+      sharesUnasked: details.sharesUnasked === true,
       isPriorityGranted: details.isPriorityGranted === true || !isConfined(this.#caller),
     };
     // A stored sweep may be older than the rule on `resumeArgs`, and must not halt.

@@ -24,6 +24,7 @@ import type { StateView } from "../../state/state-view.ts";
 import { awaitedFolderFaults } from "./awaited-folders.ts";
 import type { Demands } from "./demands.ts";
 import { inputFaults, inputInPlaceFaults, inputSaveFaults, type Input, type Source } from "./input-faults.ts";
+import { overwrittenTableFaults } from "./overwritten-tables.ts";
 import { separateSaveFaults } from "./sharing.ts";
 import { awaitedServerFaults, ownServerFaults } from "./server-faults.ts";
 import { listForeign, thingsOf } from "./workspaces.ts";
@@ -37,6 +38,8 @@ export interface Review {
   readonly submittedBy: string;
   /** An operator has chosen the job's priority, or lets it stand. */
   readonly isPriorityGranted: boolean;
+  /** The job is new, and has a shared folder that it has not asked for. */
+  readonly sharesUnasked: boolean;
   readonly inputs: readonly Input[];
   /** Its dependencies on jobs of the same submit. */
   readonly links: readonly Link<Source>[];
@@ -73,6 +76,8 @@ export const RULES = {
   resumeArgs: ({ spec }) => resumeArgsFaults(spec),
   oneSaver: ({ spec }) => oneSaverFaults(spec),
   separateSaves: ({ spec }) => separateSaveFaults(spec),
+  overwrittenTable: ({ spec, sharesUnasked }) =>
+    sharesUnasked ? ofEachComponent(spec, overwrittenTableFaults) : [],
   server: ({ view, spec, links }) => [
     ...awaitedServerFaults(view, spec, links),
     ...ofEachComponent(spec, ownServerFaults),

@@ -28,6 +28,11 @@ export function withSharing(view: StateView, asked: JobSpec, resumed?: JobSpec):
   };
 }
 
+/** Whether the job itself says how to share, and not only its pool. Takes it as it was asked for. */
+export function choosesSharing({ shared, sharedWorkingDirectory, fromPool }: JobSpec): boolean {
+  return (shared ?? sharedWorkingDirectory) !== undefined && fromPool?.["shared"] === undefined;
+}
+
 /** Tells an admitted gang that has separate folders without having chosen them; undefined for other jobs. */
 export function warnOfSeparateFolders(spec: JobSpec): string | undefined {
   const isDecided = (spec.shared ?? spec.sharedWorkingDirectory ?? spec.resumes) !== undefined;
@@ -76,10 +81,8 @@ function sharesByDefault(spec: JobSpec): boolean {
 
 /** The nodes of a gang may each have saved a file of the same name, of which one folder would get only the first. */
 function takesFoldersOf(spec: JobSpec, resumed: JobSpec): boolean {
-  const hasChosen =
-    (spec.shared ?? spec.sharedWorkingDirectory) !== undefined && spec.fromPool?.["shared"] === undefined;
   const isRestored = findSharedDirectory(resumed) === null;
-  return !hasChosen && isRestored && isGang(spec) && isGang(resumed) && mayShare(spec);
+  return !choosesSharing(spec) && isRestored && isGang(spec) && isGang(resumed) && mayShare(spec);
 }
 
 function withFoldersOf(spec: JobSpec, { shared, sharedWorkingDirectory }: JobSpec): JobSpec {

@@ -75,6 +75,13 @@ export const ROWS: Record<
   separateSaves: [
     { ...inSidecar({}, { checkpoint: "out", shared: false }), says: /saves of component side/ },
   ],
+  overwrittenTable: [
+    {
+      job: { command: "./score >scores.csv", nodes: 2, everyNode: true },
+      says: /scores.csv on each node/,
+      notBy: /trial|resubmitted|requeue|map|new command|rerun --/,
+    },
+  ],
   server: [
     { job: { readyTimeout: "1m" }, says: /only with ready/ },
     { ...inSidecar({ env: { PORT: "80" } }), says: /components.side.env/ },
