@@ -15,5 +15,7 @@ export const VERSION_LIST = new RegExp(
 );
 /** SQLite has these open beside a database: the first during each write, the others in WAL mode (sqlite.org/tempfiles.html). */
 export const JOURNAL = /-(?:journal|wal|shm)$/;
+/** Each reader of an LMDB database writes into a map of this file. */
+export const READER_TABLE = /(?:^|\/)lock\.mdb$/;
 /** Such as `train.log.1`, `slurm-1.out`, `log.txt` and all of `logs/`. */
 export const LOG_FILE = /(?:^|[/._-])logs?(?:[/._-]|$)|\.(?:out|err)$/i;

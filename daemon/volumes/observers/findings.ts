@@ -12,6 +12,7 @@ export type FindingKind =
   | "stuckLock"
   | "database"
   | "ownDatabases"
+  | "wipedBytes"
   | "torn"
   | "tornLog";
 
@@ -53,6 +54,11 @@ const CONFLICTS: readonly (readonly [FindingKind, (paths: string) => string])[] 
     "torn",
     (paths) =>
       `several nodes append to ${paths} in the shared folder, and one write was cut in two, so records may be mixed. Write one file for each rank`,
+  ],
+  [
+    "wipedBytes",
+    (paths) =>
+      `several nodes write to one page of ${paths} in the shared folder, as through a memory map, and one has wiped the bytes of another. Write one file for each rank`,
   ],
 ];
 

@@ -5,6 +5,7 @@ import {
   ID_AT,
   LENGTH_AT,
   OFFSET_AT,
+  PAGE_BYTES,
   readHead,
   readStatus,
   TYPE,
@@ -15,8 +16,6 @@ import {
 import type { OpenFile, OpenFiles } from "./open-files.ts";
 import type { RelayContext } from "./relay-context.ts";
 
-/** Each page size of Linux is a multiple of this. */
-const PAGE_BYTES = 4_096;
 /** The `max_write` of the mount. */
 const WRITE_BYTES_MAX = 65_536;
 /** sshfs sends the second part without waiting for a reply to the first. */

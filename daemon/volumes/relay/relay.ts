@@ -18,6 +18,7 @@ import { writeSoon } from "../sftp/session.ts";
 import { Appends } from "./appends.ts";
 import { Databases } from "./databases.ts";
 import { LockFiles } from "./lock-files.ts";
+import { MappedPages } from "./mapped-pages.ts";
 import { OpenFiles, type OpenFile } from "./open-files.ts";
 import type { RelayContext } from "./relay-context.ts";
 import { Versions } from "./versions.ts";
@@ -44,6 +45,7 @@ export class Relay {
   readonly #files = new OpenFiles();
   readonly #versions: Versions;
   readonly #appends: Appends;
+  readonly #pages: MappedPages;
 
   constructor(
     server: { readonly stdin: Writable; readonly stdout: Readable },
@@ -73,6 +75,7 @@ export class Relay {
     this.#context = context;
     const [locks, databases] = [new LockFiles(context, asJob), new Databases(context, readyMark)];
     this.#versions = new Versions(context, this.#files, locks, databases);
+    this.#pages = new MappedPages(context);
     this.#appends = new Appends(context, this.#files, this.#guard(this.#takeRequest));
     const takeRequests = this.#guard(splitPackets((request) => this.#appends.take(request)));
     const takeReplies = this.#guard(splitPackets(this.#takeReply));
@@ -114,13 +117,15 @@ export class Relay {
     const { forward, answer } = this.#context;
     const head = readHead(request);
     const type = head[TYPE_AT];
-    const hasHandle = type === TYPE.fstat || type === TYPE.close;
+    const hasHandle = type === TYPE.fstat || type === TYPE.close || type === TYPE.read || type === TYPE.write;
     const file = hasHandle ? this.#files.get(head.readUInt32BE(HANDLE_AT)) : undefined;
     if (this.#over.signal.aborted) return;
     if (type === TYPE.open) answer(this.#versions.open(Buffer.concat(request)));
     else if (type === TYPE.lstat) answer(this.#versions.lstat(Buffer.concat(request)));
     else if (type === TYPE.extended) answer(this.#extend(Buffer.concat(request)));
     else if (file === undefined) forward(request);
+    else if (type === TYPE.read) this.#pages.read(request, file);
+    else if (type === TYPE.write) this.#pages.write(request, file);
     else if (type === TYPE.fstat) answer(this.#versions.fstat(Buffer.concat(request), file));
     else answer(this.#close(request, file));
   };
@@ -141,6 +146,8 @@ export class Relay {
   async #close(request: Packet, file: OpenFile): Promise<Buffer> {
     this.#forget(file);
     try {
+      const checked = this.#pages.close(request, file);
+      if (checked !== undefined) await checked;
       return await this.#context.ask(request);
     } finally {
       file.release();

@@ -274,3 +274,83 @@ for name in "alone", "common":
 os.listdir("a")`);
   await expect.poll(() => [...found]).toEqual(["torn common"]);
 });
+
+/** `settle` returns once the mounts have closed their files. FUSE does that in the background. */
+const ARRAY = `
+ROW = 1536
+def make(name): open("disk/" + name, "wb").write(bytes(16 * ROW))
+def load(path):
+    with open(path, "r+b") as file: rows = mmap.mmap(file.fileno(), 0)
+    rows[:]; return rows
+def fill(rows, which, byte=b"1"):
+    for row in which: rows[row * ROW : (row + 1) * ROW] = byte * ROW
+    rows.flush()
+def count(name): return open("disk/" + name, "rb").read().count(b"1") // ROW
+def settle():
+    import glob
+    while any("/disk/" in str(outcome(lambda: os.readlink(fd))) for fd in glob.glob("/proc/${process.pid}/fd/*")): time.sleep(0.005)
+`;
+
+it.each([
+  ["disk", "range(0, 16, 2)", "range(1, 16, 2)"],
+  ["b", "range(0, 16, 2)", "range(1, 16, 2)"],
+  ["disk", "range(7)", "range(7, 16)"],
+])("reports a mapped array in which a node has wiped rows of %s: %s", async (other, first, second) => {
+  const printed = await python(`${ARRAY}
+make("v"); one, two = load("${other}/v"), load("a/v")
+fill(one, ${first}); fill(two, ${second}); one.close(); two.close(); settle(); print(count("v") < 16)`);
+  expect([printed, ...found]).toEqual(["True", "wipedBytes v"]);
+});
+
+it.each([
+  [
+    "whole pages of their own",
+    `one, two = load("b/v"), load("a/v"); fill(one, range(8)); fill(two, range(8, 16))`,
+  ],
+  [
+    "in turn, with a new map",
+    `for node, first in ("a", 0), ("b", 1), ("disk", 2): rows = load(node + "/v"); fill(rows, range(first, 16, 3)); rows.close(); del rows`,
+  ],
+  [
+    "the same rows at different speeds",
+    `one, two = load("b/v"), load("a/v"); fill(one, range(16)); fill(two, [0]); fill(two, range(16))`,
+  ],
+  [
+    "all rows, and the last one wins",
+    `one, two = load("b/v"), load("a/v"); fill(one, range(16), b"2"); fill(two, range(16))`,
+  ],
+  [
+    "their own rows with pwrite",
+    `files = [open(node + "/v", "r+b", 0) for node in ("a", "b", "disk")]; [file.read() for file in files]
+for row in range(16): os.pwrite(files[row % 3].fileno(), b"1" * ROW, row * ROW)
+[file.close() for file in files]`,
+  ],
+])("lets nodes fill one array: %s", async (_, program) => {
+  const printed = await python(
+    `${ARRAY}make("v")\n${program}\none = two = None; settle(); print(count("v"))`,
+  );
+  expect([printed, ...found]).toEqual(["16"]);
+});
+
+it("lets nodes rewrite one file in turn, clear an array, and write the same log, config or table of readers", async () => {
+  const printed = await python(`${ARRAY}
+make("turns"); files = [open(node + "/turns", "r+b", 0) for node in ("a", "b", "disk")]
+for turn in range(9):
+    file = files[turn % 3]
+    with open(os.path.dirname(file.name) + "/n.lock", "a") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        at = os.pread(file.fileno(), 8192, 0).find(b"x") + 1
+        os.pwrite(file.fileno(), bytes(at) + b"x" + bytes(8191 - at), 0)
+[file.close() for file in files]
+make("cleared"); rows = load("a/cleared"); fill(load("disk/cleared"), range(16)); fill(rows, range(16), bytes(1)); rows.close()
+make("own"); both = open("a/own", "r+b", 0); both.read(); only = os.open("a/own", os.O_WRONLY)
+os.write(only, b"1" * 99); os.close(only); os.pwrite(both.fileno(), b"1" + bytes(4095), 0); both.close()
+for name, mode in ("config", "w+"), ("config", "r+"), ("train.log", "w"):
+    files = [open(node + "/" + name, mode) for node in ("a", "b", "disk")]
+    for file in files: file.readable() and file.read(); file.seek(0)
+    for rank, file in enumerate(files): file.write(f"rank {rank}" * 2000); file.close()
+for name in "lock.mdb", "ring.log":
+    make(name); one, two = load("b/" + name), load("a/" + name); fill(one, [0]); fill(two, [1]); one.close(); two.close()
+settle(); print(open("disk/turns", "rb").read().find(b"x"), count("cleared"))`);
+  expect([printed, ...found]).toEqual(["8 0"]);
+});

@@ -27,6 +27,8 @@ export const [TYPE_AT, ID_AT, BODY_AT] = [4, 5, 9];
 /** OpenSSH's handles are strings of four bytes (handle_to_string). */
 export const [HANDLE_AT, OFFSET_AT, LENGTH_AT, WRITTEN_AT] = [13, 17, 25, 29];
 export const RENAME = "posix-rename@openssh.com";
+/** Each page size of Linux is a multiple of this. */
+export const PAGE_BYTES = 4_096;
 /** SFTP_MAX_MSG_LENGTH of OpenSSH. */
 export const PACKET_BYTES_MAX = 262_144;
 
