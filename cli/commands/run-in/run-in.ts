@@ -42,6 +42,8 @@ export async function runInShell(
         folder !== null &&
         sendChanges(cli, {
           folder,
+          shell: word,
+          subfolder,
           list: () => listFolder(folder, spec, options, subfolder === "" ? namedPaths(typed, folder) : []),
           nodes: spec.sharedWorkingDirectory ? nodes.slice(0, 1) : nodes,
           exec: (how) => commands.exec(how),

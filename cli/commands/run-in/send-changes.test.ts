@@ -34,10 +34,12 @@ function upload(line: string) {
       resize: () => undefined,
     };
   };
-  const send = async (cutBytes = 0): Promise<string> => {
+  const send = async (cutBytes = 0, subfolder = ""): Promise<string> => {
     const [folder, stderr] = [join(dir, "own"), new PassThrough()];
     await sendChanges({ stderr } as unknown as Cli, {
       folder,
+      shell: "dev",
+      subfolder,
       list: () => filesOfFolder(folder),
       nodes: ["n1"],
       exec: (options) => exec(options, cutBytes),
@@ -109,4 +111,47 @@ it("mends a file that a failed update has left half written", async () => {
   user("mv ../saved a");
   await send();
   expect(job("cat a")).toBe("1");
+});
+
+it("replaces a file that the job has deleted, or only made executable", async () => {
+  const { send, user, job } = upload("echo 1 | tee a >b");
+  job("rm a; chmod +x b");
+  user("echo user | tee a >b");
+  await send();
+  expect(job("cat a b")).toBe("user\nuser");
+});
+
+it("takes a file that is the same on both sides, as after a download", async () => {
+  const { send, user, job } = upload("echo 1 >a");
+  job("echo same | tee a >new; touch -d 2020-01-01 a new; ln -s a link");
+  user("echo same | tee a >new; ln -s a link");
+  await send();
+  user("echo later >a");
+  await send();
+  expect(job("cat a new")).toBe("later\nsame");
+});
+
+it("changes nothing while a file is edited on both sides, and names a way on", async () => {
+  const { send, user, job } = upload("mkdir sub; echo 1 | tee train.py other >deleted");
+  job("echo a morning of work >>train.py");
+  user("echo fix | tee -a train.py >>other; rm deleted");
+  const refusal = /^train\.py has changed both here and in dev, .* --no-upload -- rm -f -- \.\.\/train\.py$/s;
+  await expect(send(0, "sub")).rejects.toThrow(refusal);
+  await expect(send(0, "sub")).rejects.toThrow(refusal);
+  expect(job("cat train.py other deleted; ls ..")).toBe(
+    "1\na morning of work\n1\n1\ncode\ncode.unpacked\nown",
+  );
+  job("rm train.py");
+  expect([await send(), job("cat train.py")]).toEqual([expect.stringContaining("sent 2 files"), "1\nfix"]);
+});
+
+it.each([
+  ["both sides have created", "echo job >b", "echo user >b"],
+  ["the user has replaced by a link", "echo job >a", "ln -sf b a"],
+  ["the job has replaced by a link", "ln -sf b a", "echo user >a"],
+])("keeps a file that %s", async (_, ofJob, ofUser) => {
+  const { send, user, job } = upload("echo 1 >a");
+  job(ofJob);
+  user(ofUser);
+  await expect(send()).rejects.toThrow("has changed both here and in dev");
 });

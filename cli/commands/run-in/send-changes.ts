@@ -1,6 +1,7 @@
 import { statSync } from "node:fs";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { setImmediate } from "node:timers/promises";
+import { shellWord } from "../../../model/text/shell-word.ts";
 import { formatBytes } from "../../../runtime/byte-size.ts";
 import { ListedFile } from "../../../transfer/listed-file.ts";
 import { note, type Cli } from "../../cli.ts";
@@ -9,14 +10,19 @@ import { CliError, EXIT } from "../../exit-code.ts";
 import { Progress } from "../../output/progress.ts";
 import type { FolderFile, Listing } from "../submit/code/files-of-folder.ts";
 import { estimatePackedBytes, packFolder } from "../submit/code/pack-folder.ts";
-import { findChanges, type Changes, type Version, type Versions } from "./changes.ts";
-import { formatUpdate, LIST_ENDS, parseReceived, RECEIVE } from "./copy-scripts.ts";
+import { findChanges, type Changes, type SentVersions, type Version, type Versions } from "./changes.ts";
+import { CONFLICT_CODE, formatUpdate, LIST_ENDS, parseReceived, RECEIVE } from "./copy-scripts.ts";
 
 /** Each message has a cost of its own, and tar's pieces are small. */
 const MESSAGE_BYTES = 262_144;
+const CONFLICTS_SHOWN_MAX = 20;
 
 export interface Sending {
   readonly folder: string;
+  /** As the user has named it. */
+  readonly shell: string;
+  /** Where the user is, relative to the folder. */
+  readonly subfolder: string;
   /** Is called once the nodes are asked, so that both work at the same time. */
   readonly list: () => Listing;
   /** Those with a copy of their own. */
@@ -26,7 +32,8 @@ export interface Sending {
 }
 
 /** Brings each node's copy up to date with the folder, and says what has changed. Throws if a copy is not up to date. */
-export async function sendChanges(cli: Cli, { folder, list, nodes, exec }: Sending): Promise<void> {
+export async function sendChanges(cli: Cli, sending: Sending): Promise<void> {
+  const { folder, list, nodes, exec } = sending;
   const copies = nodes.map((node) => new Copy(node, exec));
   // The requests leave before the listing blocks this process.
   await setImmediate();
@@ -34,22 +41,40 @@ export async function sendChanges(cli: Cli, { folder, list, nodes, exec }: Sendi
   const present = new Map(files.map((file) => [file.path, toVersion(folder, file)]));
   const plans = await Promise.all(
     copies.map(async (copy) => {
-      const changes = findChanges(await copy.readSent(), present);
-      return { copy, changes, written: files.filter(({ path }) => changes.written.has(path)) };
+      const sent = await copy.readSent();
+      const changes = findChanges(sent, present);
+      return { copy, sent, changes, written: files.filter(({ path }) => changes.written.has(path)) };
     }),
   );
   for (const warning of warnings) note(cli, `warning: ${warning}`);
   const bytes = estimatePackedBytes(plans.flatMap(({ written }) => written));
   const progress = new Progress(cli, `sending ${folder}`, bytes);
-  const kept = await Promise.all(
-    plans.map(({ copy, changes, written }) =>
-      copy.update(changes, packFolder(folder, written, { exactTimes: true }), (more) => progress.add(more)),
+  const ends = await Promise.all(
+    plans.map(({ copy, sent, changes, written }) =>
+      copy.update(changes, sent, packFolder(folder, written, { exactTimes: true }), (more) =>
+        progress.add(more),
+      ),
     ),
   ).finally(() => progress.end());
+  const conflicts = new Set(ends.flatMap((end) => end.conflicts));
+  if (conflicts.size > 0) throw refuseConflicts([...conflicts], sending);
   report(
     cli,
     plans.map(({ changes }) => changes),
-    new Set(kept.flat()),
+    new Set(ends.flatMap(({ kept }) => kept)),
+  );
+}
+
+function refuseConflicts(paths: readonly string[], { shell, subfolder }: Sending): CliError {
+  const shown = paths.slice(0, CONFLICTS_SHOWN_MAX);
+  const words = shown.map((path) => shellWord(relative(`/${subfolder}`, `/${path}`))).join(" ");
+  const what = paths.length === 1 ? `${paths[0]} has` : `${paths.length} files have`;
+  const which = shown.length < paths.length ? `the first ${shown.length}` : "them";
+  return new CliError(
+    `${what} changed both here and in ${shell}, so nothing was run.
+To fetch the shell's versions: gpumesh job files get ${shellWord(shell)}
+To give ${which} up for yours: gpumesh run --in ${shellWord(shell)} --no-upload -- rm -f -- ${words}`,
+    EXIT.failed,
   );
 }
 
@@ -75,29 +100,31 @@ class Copy {
     });
   }
 
-  async readSent(): Promise<ReturnType<typeof parseReceived>> {
+  async readSent(): Promise<SentVersions> {
     const ended = this.#command.exit.then((exit) => Promise.reject(this.#fault(exit)));
     return parseReceived(await Promise.race([this.#listed.promise, ended]));
   }
 
-  /** Returns the files that it has not deleted, because the job has changed them. */
+  /** Returns the files that the job has changed: those that it has therefore not deleted, or those for which it has changed nothing. */
   async update(
     changes: Changes,
+    sent: SentVersions,
     archive: AsyncIterable<Uint8Array>,
     onBytes: (bytes: number) => void,
-  ): Promise<readonly string[]> {
+  ): Promise<Record<"kept" | "conflicts", readonly string[]>> {
     if (Object.values(changes).some(({ size }: Versions) => size > 0))
-      for await (const message of inMessages(Buffer.from(formatUpdate(changes)), archive)) {
+      for await (const message of inMessages(Buffer.from(formatUpdate(changes, sent)), archive)) {
         await this.#command.write(message);
         onBytes(message.length);
       }
     this.#command.end();
     const exit = await this.#command.exit;
-    if (exit.code !== 0) throw this.#fault(exit);
-    return this.#takeOutput()
+    if (exit.code !== 0 && exit.code !== CONFLICT_CODE) throw this.#fault(exit);
+    const paths = this.#takeOutput()
       .split("\0")
       .slice(0, -1)
       .map((path) => path.slice("./".length));
+    return exit.code === 0 ? { kept: paths, conflicts: [] } : { kept: [], conflicts: paths };
   }
 
   #takeOutput(): string {
