@@ -21,6 +21,7 @@ import type { StateView } from "../../state/state-view.ts";
 import { withCommandShell } from "./command-shell.ts";
 import { Demands } from "./demands.ts";
 import type { Input } from "./input-faults.ts";
+import { withMergedInputs } from "./merged-inputs.ts";
 import {
   CAPACITY_RULES,
   listForeignPersonal,
@@ -164,7 +165,13 @@ export class Admission {
   #admit(asked: JobSpec, details: Details): Verdict {
     const submitter = this.#caller;
     const confined = this.#confine(
-      this.#withKeptCopy(withSharing(this.#view, withCommandShell(this.#view, asked), details.resumed)),
+      this.#withKeptCopy(
+        withSharing(
+          this.#view,
+          withCommandShell(this.#view, withMergedInputs(this.#view, asked)),
+          details.resumed,
+        ),
+      ),
       submitter,
     );
     const spec = this.#withPersonalSecrets(confined, submitter, details.submittedAt);

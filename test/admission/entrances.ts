@@ -163,7 +163,7 @@ export class Entrances {
     const whole = job ? await this.#store.wholeJob(job) : array;
     assert(whole);
     // Only the CLI knows the caller's folder, and with it the chain.
-    const { copied: _, copiedFrom: __, follows: ___, ...spec } = whole.spec;
+    const { copied: _, copiedFrom: __, follows: ___, mergesInputs: ____, ...spec } = whole.spec;
     // The mesh keeps these two beside the spec.
     const text = JSON.stringify({ ...spec, hold: job?.held && true, member: array?.indexes });
     const triesFolder = whole.spec.workingDirectory === null;

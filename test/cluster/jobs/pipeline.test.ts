@@ -36,6 +36,7 @@ it("a chain continues a training in one checkpoint directory, with the user's ed
   const train = "n=$(($(cat out/*.pt || echo 0) + $(cat step))); rm -f out/*.pt; echo $n >out/step-$n.pt";
   writeFileSync(join(project, "step"), "1");
   const first = await start("--checkpoint", "out", "--", `${train}; echo 5 >step; exit 1`);
+  await expect(gpumesh("job", "wait", first)).rejects.toHaveProperty("code", 1);
   writeFileSync(join(project, "step"), "10");
   const next = ["--checkpoint", "out", "--after", `afternotok:${first}`];
   await expect(start(...next, "--", train)).rejects.toThrow(`--resume-from ${first}`);
@@ -52,6 +53,7 @@ it("a map gets its items as the earlier job left them, and keeps the user's edit
   }
   const clean = "sed -i s/raw/clean/ *.item notes";
   const first = Number((await gpumesh("run", "-d", "--slots", 1, "--upload", "--", clean)).stdout);
+  await mesh.succeeded(first);
   rmSync(join(project, "notes"));
   writeFileSync(join(project, "b.item"), "edited\n");
   const options = ["--upload", "--slots", 1, "--batch", 1, "--after", first, "--over", "*.item"];

@@ -123,3 +123,33 @@ it("results that no node has any more are refused, with the way to make them aga
     return refusal.includes(`have expired or were deleted; to make them again: gpumesh job rerun ${source}`);
   }, "the refusal");
 });
+
+it("a named folder has the inherited files, and the submit names the uploads that it leaves out", async () => {
+  await type("mkdir -p corpus; echo secret >corpus/.env");
+  const first = await finish("--array 0-1", "echo $GPUMESH_ARRAY_INDEX | tee corpus/rows.csv >corpus/gone");
+  const second = await finish(`--after ${first}`, "echo 2 >corpus/val; rm corpus/gone");
+  const submit = await runInProject(mesh, `${RUN} -d --data job://${second}/corpus:in -- ls -A in/`);
+  expect(submit.stderr).toMatch(/warning: .* leaves out the uploads .*corpus\/\.env/);
+  expect(await readLog(submit.stdout)).toBe("rows.000000.csv\nrows.000001.csv\nval\n");
+  const put = await runInProject(mesh, `gpumesh data put corpus --from-job ${second} corpus`);
+  expect(put.stderr).toMatch(/has 3 files.*warning: .*corpus\/\.env/s);
+
+  await expect(type(`${RUN} --upload --after ${first} -- cat corpus/rows.csv`)).rejects.toThrow(
+    "read corpus/rows.*.csv",
+  );
+  await type(`gpumesh job remove --yes ${first}`);
+  const own = `job://${second}/code/corpus`;
+  await expect(type(`${RUN} --data job://${second}/corpus:in -- true`)).rejects.toThrow(`give ${own}`);
+  expect(await readLog(await finish(`--data ${own}:in`, "ls -A in/"))).toBe("val\n");
+});
+
+it("a failed job's whole folder is refused if it has half a save", async () => {
+  const marked = join(mesh.dir, "marked");
+  const train = `mkdir -p out; echo 1 >out/a.pt; touch $GPUMESH_CHECKPOINT_MARK; until [ -e ${marked} ]; do sleep 0.1; done; echo 2 >out/a.pt; exit 1`;
+  const job = await type(`${RUN} -d --upload --checkpoint out -- '${train}'`);
+  await type(`gpumesh job wait ${job} --checkpoint --after 0; touch ${marked}; ! gpumesh job wait ${job}`);
+  const whole = `job://${job}@save1/out`;
+  await expect(type(`${RUN} --data job://${job}:in -- true`)).rejects.toThrow(`give ${whole}`);
+  expect(await readLog(await finish(`--data ${whole}:in`, "cat in/a.pt"))).toBe("1\n");
+  expect(await readLog(await finish(`--data job://${job}/code:in`, "cat in/out/a.pt"))).toBe("2\n");
+});
