@@ -449,6 +449,7 @@ const oneProgram = z.object({
       batch: z.int().min(1),
       maxFailures: count,
       prefix: text,
+      over: text.exactOptional(),
     })
     .exactOptional(),
   /** An array succeeds with up to so many failed tasks, and a map with so many failed items. One more stops it. */

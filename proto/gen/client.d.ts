@@ -2226,7 +2226,13 @@ interface Items__Output {
    * One failed item makes the map fail. `max_failures` then only stops its tasks; give `count` to run all items.
    */
   'allMustSucceed'?: (boolean);
+  /**
+   * The pattern by which the items were found in the working directory. A task fails if its job's chain brings further
+   * files that match it into a folder that has items.
+   */
+  'over'?: (string);
   '_allMustSucceed'?: "allMustSucceed";
+  '_over'?: "over";
 }
 interface UnixAccount__Output {
   'name': (string);

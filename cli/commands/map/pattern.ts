@@ -5,6 +5,8 @@ const WILDCARD = /[*?[{\\]/;
 
 /** A shell's pattern for relative paths. */
 export interface Pattern {
+  /** As `pathMatcher` takes it. */
+  readonly text: string;
   /** The folder below which all matches are, with a final slash; empty for the top. */
   readonly base: string;
   /** The most levels below it. */
@@ -23,6 +25,7 @@ export function parsePattern(text: string): Pattern {
     );
   const fixed = names.findIndex((name, nth) => WILDCARD.test(name) || nth === names.length - 1);
   return {
+    text: pattern,
     base: [...names.slice(0, fixed), ""].join("/"),
     depth: /(?:^|[/{,])\*\*[/},]/.test(pattern) ? Infinity : names.length - fixed,
     matches: pathMatcher(pattern),

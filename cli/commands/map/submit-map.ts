@@ -70,7 +70,8 @@ export function submitMap(cli: Cli, flags: MapFlags, words: readonly string[]): 
     const folder = source.kind === "folder" ? plan.folder : null;
     const content = new PendingUpload(() => () => storeItems(cli, mesh, names, batch, folder));
     const limit = maxFailures === undefined ? { maxFailures: count, allMustSucceed: true } : { maxFailures };
-    const items = { content, count, batch, ...limit, prefix: source.prefix };
+    const over = source.kind === "folder" && { over: source.pattern.text };
+    const items = { content, count, batch, ...limit, ...over, prefix: source.prefix };
     const keep = (await mesh.nodes()).filter(({ state }) => state !== "lost").length > 1 ? 2 : 1;
     const submitted = await submit(
       cli,

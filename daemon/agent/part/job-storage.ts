@@ -76,6 +76,12 @@ export interface JobStorage {
   readonly bringBatch: (wanted: WantedBatch, signal: AbortSignal) => Promise<Readiness>;
   /** Adds the files of a map's batch to `files`, by their paths in latin1. */
   readonly listBatch: (wanted: Batch, files: Map<string, Upload>, signal: AbortSignal) => Promise<Readiness>;
+  /** Those of the paths that are none of the map's items, but in a folder that has some. */
+  readonly findFurtherItems: (
+    wanted: Batch,
+    paths: readonly string[],
+    signal: AbortSignal,
+  ) => Promise<readonly string[] | Readiness>;
   /** Puts a data set on this node, for all jobs that read it. Safe to repeat. */
   readonly bringData: (wanted: WantedData, signal: AbortSignal) => Promise<Readiness>;
   /** The bytes that a job's copy of the folder takes. Reflinks take none. */

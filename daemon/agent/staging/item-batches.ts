@@ -1,3 +1,4 @@
+import { hash } from "node:crypto";
 import { dirname } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
@@ -39,6 +40,8 @@ export class ItemBatches {
   readonly #fetch: FetchItems;
   /** By content, the oldest first. */
   readonly #indexes = new Map<string, { readonly turns: SerialQueue; segments?: readonly Segment[] }>();
+  /** The last answer of `findFurther`. The tasks of a map ask the same. */
+  #further: { readonly question: string; readonly paths: readonly string[] } | undefined;
 
   constructor(fetch: FetchItems) {
     this.#fetch = fetch;
@@ -60,6 +63,22 @@ export class ItemBatches {
       });
       await pipeline(read(offset(1), offset(2)), archive, { signal });
     });
+  }
+
+  /** As `JobStorage.findFurtherItems`. */
+  async findFurther(
+    wanted: Batch,
+    paths: readonly string[],
+    signal: AbortSignal,
+  ): Promise<readonly string[] | Readiness> {
+    const question = hash("sha256", [wanted.items.content.id, ...paths].join("\0"));
+    if (this.#further?.question === question) return this.#further.paths;
+    let further = paths;
+    const used = await this.#use(wanted, signal, async (read) => {
+      further = await selectFurther(read, wanted, paths);
+      this.#further = { question, paths: further };
+    });
+    return used.kind === "refused" ? used : further;
   }
 
   async #use(
@@ -136,6 +155,24 @@ async function readOffsets(
   const entry = items.content.bytes - (2 * (countBatches(items) - index) + 1) * OFFSET_BYTES;
   const table = await buffer(read(entry, entry + 3 * OFFSET_BYTES));
   return (nth) => table.readUIntBE(nth * OFFSET_BYTES, OFFSET_BYTES);
+}
+
+async function selectFurther(
+  read: ReadRange,
+  { items }: Batch,
+  paths: readonly string[],
+): Promise<readonly string[]> {
+  const [others, folders] = [new Set(paths), new Set<string>()];
+  for (let index = 0; index < countBatches(items) && others.size > 0; index++) {
+    const offset = await readOffsets(read, { items, index });
+    const list = await buffer(read(offset(0), offset(1)));
+    for (const item of list.toString().split("\0").slice(0, -1)) {
+      const path = item.replace(/^\.\//, "");
+      others.delete(path);
+      folders.add(dirname(path));
+    }
+  }
+  return [...others].filter((path) => folders.has(dirname(path)));
 }
 
 async function unpackBatch(

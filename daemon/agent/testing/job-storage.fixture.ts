@@ -7,6 +7,7 @@ export const fullStorage: JobStorage = {
   bringCode: async () => READY,
   bringInput: async () => READY,
   listBatch: async () => READY,
+  findFurtherItems: async () => [],
   bringBatch: async () => READY,
   bringData: async () => READY,
   measureCopy: async () => 0,

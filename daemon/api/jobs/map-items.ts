@@ -10,6 +10,7 @@ import { defined } from "../../../model/defined.ts";
 import type { Fault } from "../../../model/fault.ts";
 import { countAllowedFailures } from "../../../state/array-outcome.ts";
 import { CallError } from "../../mesh/call-error.ts";
+import { hasTooManyAlternatives } from "../../../model/text/pattern.ts";
 
 type Request = Pick<SubmitJobRequest__Output, "array" | "items">;
 
@@ -24,14 +25,22 @@ export function requestedArray({ array, items }: Request): string {
 export function requestedItems(
   { items }: Request,
   spec: JobSpec,
+  format: number,
 ): Pick<JobSpec, "items" | "maxFailures" | "countsFailedItems"> {
   if (!items) return {};
   const parsed = jobSpec.shape.items.unwrap().safeParse(items);
   if (!parsed.success)
     throw refusal(parsed.error.issues.map(({ path, message }) => `${path.join(".")}: ${message}`).join("; "));
+  const { over, ...withoutPattern } = parsed.data;
+  if (over !== undefined && hasTooManyAlternatives(over))
+    throw refusal("over: give a pattern with fewer braces");
   checkTakesItems(spec);
   const maxFailures = spec.maxFailures ?? (items.allMustSucceed ? undefined : items.maxFailures);
-  return defined({ items: parsed.data, maxFailures, countsFailedItems: true as const });
+  return defined({
+    items: format >= 11 ? parsed.data : withoutPattern,
+    maxFailures,
+    countsFailedItems: true as const,
+  });
 }
 
 /** The faults of a job's `maxFailures`. */

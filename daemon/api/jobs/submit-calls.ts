@@ -50,6 +50,7 @@ import { warnOfSeparateFolders } from "../../../scheduler/admission/sharing.ts";
 import { joinWarnings } from "./warnings.ts";
 import { SourcePinner } from "./data-sources.ts";
 import { parseJobSource } from "../../../model/data/job-source.ts";
+import { formatOf } from "../../../state/format.ts";
 
 /** So much text is parsed in a few milliseconds. Then the daemon's other work has a turn. */
 const PARSED_BYTES_PER_TURN = 8 * 1024;
@@ -272,7 +273,7 @@ async function parse(
   const code = codeOf(request);
   const ofLimit = checkFailureLimit(spec, array !== null);
   if (ofLimit.length > 0) return { kind: "faults", faults: ofLimit };
-  const map = requestedItems(request, spec);
+  const map = requestedItems(request, spec, formatOf(storeOf(context).view()));
   if (map.items && spec.resumes)
     return { kind: "faults", faults: [{ path: "resumeFrom", found: "a map", allowed: "a job or an array" }] };
   await authorizeUploads(context, user, [code.code, map.items?.content]);

@@ -166,6 +166,7 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
       bringCode: (wanted, signal) =>
         wanted.code.tree ? bringCode(sources, wanted, signal) : bringTar(blobStore, wanted, signal),
       bringInput: (wanted, signal) => bringInput({ ...sources, askMaskedValues }, wanted, signal),
+      findFurtherItems: (wanted, paths, signal) => batches.findFurther(wanted, paths, signal),
       listBatch: (wanted, files, signal) => batches.list(wanted, files, signal),
       bringBatch: (wanted, signal) => batches.bring(wanted, signal),
       hashResults: (made) => manifests.complete(resultsKey(made.job, made.attempt, options.self), made),

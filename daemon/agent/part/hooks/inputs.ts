@@ -16,6 +16,7 @@ import type { PartPlan } from "../part-plan.ts";
 import { runScript } from "./run-script.ts";
 import { READY, readyUnless, type PreparationHook } from "./hook.ts";
 import { formatBytes } from "../../../../runtime/byte-size.ts";
+import { refuseFurtherItems } from "../../staging/further-items.ts";
 
 const IN_PLACE =
   "inputs need an uploaded working directory, but the job runs in place: submit it without a working directory";
@@ -37,8 +38,8 @@ export function inputsOf({ storage }: Pick<PartContext, "storage">, plan: PartPl
       if (!getsFiles(entry)) return readyUnless(IN_PLACE);
       const { data = [], items, member, follows } = entry.spec;
       const ownItems = new Map<string, Upload>();
-      if (items !== undefined && member !== undefined) {
-        const batch = { items, index: member.index, onBytes: () => undefined };
+      const batch = items && member && { items, index: member.index, onBytes: () => undefined };
+      if (batch !== undefined) {
         const listed = await storage.listBatch(batch, ownItems, signal);
         if (listed.kind === "refused") return listed;
       }
@@ -73,6 +74,11 @@ export function inputsOf({ storage }: Pick<PartContext, "storage">, plan: PartPl
         }
         const reason = await whyInputHasSaves(entry, job, plan);
         if (reason !== null) return { kind: "refused", reason, isFinal: true };
+      }
+      const source = inputs.at(-1)?.job;
+      if (batch !== undefined && source !== undefined) {
+        const checked = await refuseFurtherItems(storage, batch, { folder, user, source }, signal);
+        if (checked.kind === "refused") return checked;
       }
       // Under a newer mark, the inputs do not count as the job's own results.
       return readyUnless(await runScript(`touch "$1" "$2"`, [unpackedMark(folder), done], user));

@@ -1,0 +1,39 @@
+import { posix } from "node:path";
+import type { JobId } from "../../../model/ids.ts";
+import { pathMatcher } from "../../../model/text/pattern.ts";
+import { shellWord } from "../../../model/text/shell-word.ts";
+import { findFiles } from "../../artifacts/results/find-files.ts";
+import { READY, type Readiness } from "../part/hooks/hook.ts";
+import type { Batch, JobStorage, WantedInput } from "../part/job-storage.ts";
+
+/**
+ * A map's items are the files that its user had at the submit. If its chain has put more such files beside them, the map
+ * would leave those out in silence.
+ *
+ * @param wanted `source` is the last job of the chain
+ */
+export async function refuseFurtherItems(
+  storage: Pick<JobStorage, "findFurtherItems">,
+  batch: Batch,
+  { folder, user, source }: Pick<WantedInput, "folder" | "user"> & { readonly source: JobId },
+  signal: AbortSignal,
+): Promise<Readiness> {
+  const { over } = batch.items;
+  if (over === undefined) return READY;
+  const matches = pathMatcher(over);
+  const paths: string[] = [];
+  for await (const files of findFiles({ path: folder }, user))
+    for (const { path } of files) if (matches(path)) paths.push(path);
+  if (paths.length === 0) return READY;
+  const further = await storage.findFurtherItems(batch, paths.toSorted(), signal);
+  if ("kind" in further) return further;
+  const [first] = further;
+  if (first === undefined) return READY;
+  const files = further.length === 1 ? "1 more file that matches" : `${further.length} more files that match`;
+  const fetch = `gpumesh job files get ${source} ${shellWord(posix.dirname(first))} --to . --force`;
+  return {
+    kind: "refused",
+    reason: `the map's items are the files that you had at its submit, but the jobs before it left ${files} ${shellWord(over)}, such as ${first}. To process all, fetch them and submit the map again: ${fetch}. For your own files alone, submit it with --order-only`,
+    isFinal: true,
+  };
+}
