@@ -1,5 +1,6 @@
 import { formatBytes } from "../../../runtime/byte-size.ts";
 import { findDiskShortage } from "../../../model/job/disk-shortage.ts";
+import { ORDER_ONLY_ADVICE } from "../../../model/job/inputs.ts";
 import type { Filter } from "../filter.ts";
 
 /**
@@ -16,7 +17,7 @@ export const disk: Filter = {
     const { bytes = 0, isFinal } = findDiskShortage(job, record.id) ?? {};
     const cure = isFinal ? ": enlarge the disk, or delete files" : " beside its other jobs";
     const hasChain = job.spec.follows?.some(({ isContinued }) => !isContinued) === true;
-    const ofChain = hasChain ? "; if it needs no files of earlier jobs, submit it with --order-only" : "";
+    const ofChain = hasChain ? `; ${ORDER_ONLY_ADVICE}` : "";
     return `lacks disk space for the job's ${formatBytes(bytes)}${cure}${ofChain}`;
   },
 };

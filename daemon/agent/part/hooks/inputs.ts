@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { CODE_FOLDER_NAME, getsFiles, isWithin } from "../../../../launch/layout.ts";
 import { isInProject } from "../../../../model/data/project-data.ts";
-import { describeChainCut, type JobInput } from "../../../../model/job/inputs.ts";
+import { describeChainCut, ORDER_ONLY_ADVICE, type JobInput } from "../../../../model/job/inputs.ts";
 import { storedPath } from "../../../../transfer/manifest.ts";
 import { adviseOtherDirectory, refusesSavesOf } from "../../../../model/job/input-saves.ts";
 import type { JobId } from "../../../../model/ids.ts";
@@ -65,6 +65,8 @@ export function inputsOf({ storage }: Pick<PartContext, "storage">, plan: PartPl
         const brought = await storage
           .bringInput({ ...wanted, inputs: some, onBytes }, signal)
           .finally(() => (activity = null));
+        if (brought.kind === "refused" && isInherited && brought.neededBytes !== undefined)
+          return { ...brought, reason: `${brought.reason}; ${ORDER_ONLY_ADVICE}` };
         if (brought.kind === "refused") return brought;
         // After a dependency, saves belong in the checkpoint directory, as on a shared disk. The mark hides them from the check.
         if (isInherited && follows !== undefined) {
