@@ -8,6 +8,7 @@ import {
   type Attempt,
   type JobSpec,
   type JobSummary,
+  type SpecSummary,
   type Submission,
 } from "../../model/job/job.ts";
 import { nodeTimeoutMs } from "../../model/job/pause.ts";
@@ -62,7 +63,14 @@ export function locateInputs(
   const wholes = Array.from(groups, ([job, ofWhole]) => ({ job, sources: ofWhole }));
   const missed = findMissed(view, reader, wholes);
   const partial = spec.mergesInputs ? findPartial(view, reader, wholes, missed) : [];
-  const resumed = new Map(sources.flatMap(({ job }) => listResumed(job)));
+  const resumed = new Map([
+    ...sources.flatMap(({ job }) => listResumed(job)),
+    ...(spec.mergesInputs && reader.steps ? listOwnSeries(view, reader) : []),
+  ]);
+  const findResumed = ({ job: id, sources: own }: Whole): JobInput["resumed"] => {
+    const [first, ...others] = own.map(({ job }) => resumed.get(job.id));
+    return spec.mergesInputs && others.every(Boolean) ? first : resumed.get(id);
+  };
   // Without the newest files of its series, a singleton that has no save of its own would begin anew.
   // A node's loss excuses the files of the job that it has ended, so those of the last success are needed too.
   const series = reader.steps?.some(isSave)
@@ -80,7 +88,7 @@ export function locateInputs(
         sources: needed.includes(id) ? own.map((source) => ({ ...source, isOptional: false })) : own,
       }),
       isInherited: true as const,
-      ...defined({ resumed: resumed.get(id) }),
+      ...defined({ resumed: findResumed({ job: id, sources: own }) }),
       ...(missed[nth]?.length && { missed: indexSet(missed[nth]) }),
       ...partial[nth],
     })),
@@ -91,8 +99,18 @@ export function locateInputs(
 
 /** The job whose checkpoint this one has restored, if any. */
 function listResumed({ spec, history }: JobSummary): readonly [JobId, JobInput["resumed"]][] {
-  if (history.at(-1)?.resumedFromAt === undefined) return [];
-  return (spec.follows ?? []).flatMap(({ job, resumesIn }) => (resumesIn ? [[job, resumesIn]] : []));
+  return history.at(-1)?.resumedFromAt === undefined ? [] : listContinued(spec);
+}
+
+/** The jobs that the reader resumes, directly or through others. Its checkpoint has those of their saves that it wants. */
+function listOwnSeries(view: StateView, { spec }: Submission): readonly [JobId, JobInput["resumed"]][] {
+  const series = [...listContinued(spec)];
+  for (const [id] of series) series.push(...(given(view.job(id), listResumed) ?? []));
+  return series;
+}
+
+function listContinued({ follows = [] }: SpecSummary): readonly [JobId, JobInput["resumed"]][] {
+  return follows.flatMap(({ job, resumesIn }) => (resumesIn ? [[job, resumesIn]] : []));
 }
 
 /** The sources that the job would have with only these links. */

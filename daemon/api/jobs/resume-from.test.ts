@@ -1,6 +1,7 @@
 import { beforeEach, expect, it } from "vitest";
 import type { JobId } from "../../../model/ids.ts";
 import { memberId } from "../../../model/job/job-array.ts";
+import { locateInputs } from "../../../state/files/inputs.ts";
 import { ChainBench } from "./chain.fixture.ts";
 import { changeJob } from "./change-job.ts";
 
@@ -116,3 +117,19 @@ it("lets repeated tasks resume the repeated counterparts that they had waited fo
   mesh.train(again);
   expect(mesh.train(next)).toBe(String(again));
 });
+
+it.each([{}, { array: "0" }])(
+  "takes the saves of a series from the checkpoint alone, also with --after: %j",
+  async (shape) => {
+    const toJob = (id: JobId) => ("array" in shape ? memberId(id, 0) : id);
+    const first = await mesh.submit({ ...OUT, ...shape });
+    const second = await resume(first, { ...shape, after: [`after:${first}`] });
+    const third = await resume(second, shape);
+    mesh.train(toJob(first), 1);
+    for (const job of [second, third].map(toJob)) {
+      mesh.train(job);
+      const { inputs } = locateInputs(mesh.cluster.state, mesh.cluster.job(job), 0);
+      expect(inputs).toMatchObject([{ job: first, resumed: { path: "out" } }]);
+    }
+  },
+);
