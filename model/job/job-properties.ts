@@ -59,7 +59,6 @@ export const JOB_PROPERTIES = {
   singleton: { shown: "as it is", kept: "until removal", mainOnly: true },
   orderOnly: { shown: "as it is", kept: "always", mainOnly: true },
   mergesInputs: { shown: "never", mainOnly: true },
-  limitsChainAtStart: { shown: "never", mainOnly: true },
   follows: { shown: "never", kept: "always", mainOnly: true },
   rerunOf: { shown: "never", kept: "always", mainOnly: true },
 

@@ -412,11 +412,10 @@ const oneProgram = z.object({
   orderOnly: z.literal(true).exactOptional(),
   /**
    * It gets all versions of a table, and the later of its user's and a job's writes. `job://` gives its inherited files too.
+   * The limit on its chain is checked at its start, and its chain brings no saves of the jobs that it resumes.
    * Admission sets it. Absent in a job from before format 11 and in its reruns.
    */
   mergesInputs: z.literal(true).exactOptional(),
-  /** The limit on its chain counts the tasks that have left files, at its start, and not all tasks at its submit. Admission sets it. */
-  limitsChainAtStart: z.literal(true).exactOptional(),
   /** The first job or array that this one repeats, directly or through other reruns. */
   rerunOf: jobNumber.exactOptional(),
   /** The jobs, arrays and sweeps before it in its chain: see `withChain`. */

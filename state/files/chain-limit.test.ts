@@ -10,7 +10,7 @@ import { CHAIN_TASKS_MAX } from "./chain-limit.ts";
 const HERE: Partial<JobSpec> = {
   copiedFrom: "/data/project",
   code: { id: "a".repeat(64), bytes: 1, nodes: ["n1"] },
-  limitsChainAtStart: true,
+  mergesInputs: true,
 };
 
 /** A job after an array that has ended, and whose first `writers` tasks have left files. */

@@ -13,7 +13,7 @@ export const CHAIN_TASKS_MAX = 5_000;
 
 /** Why the job cannot get the files of its chain, now that these exist; null if it can. */
 export function whyChainIsTooLarge(view: StateView, reader: Submission): string | null {
-  if (!reader.spec.limitsChainAtStart) return null;
+  if (!reader.spec.mergesInputs) return null;
   const sources = listSources(view, reader).filter(({ job }) => hasResults(view, job));
   const large = [...Map.groupBy(sources, ({ job }) => findWhole(job) ?? job.id)].filter(
     ([, tasks]) => tasks.length > INPUT_TASKS_MAX,
@@ -29,7 +29,7 @@ export function whyChainIsTooLarge(view: StateView, reader: Submission): string 
 
 /** Whether that limit may depend on this task or trial, so that its nodes must tell whether it has left files. */
 export function countsForChainLimit(view: StateView, job: Submission): boolean {
-  const whole = job.spec.limitsChainAtStart && findWhole(job);
+  const whole = job.spec.mergesInputs && findWhole(job);
   if (!whole) return false;
   return (view.sweeps.get(whole)?.trials ?? countIndexes(view.array(whole)?.indexes ?? [])) > INPUT_TASKS_MAX;
 }

@@ -154,7 +154,7 @@ export function whyChainIsBroken(view: StateView, reader: Submission): string | 
   const cut = cuts.find(({ job, why }) => why !== "limit" && continuesFrom(view, reader, job));
   if (cut !== undefined && !getsSeries)
     return `this singleton would start without the files of its series, because job ${cut.job} ${cut.why === "removed" ? "was removed" : "has expired results"}; to begin anew, add --order-only`;
-  if (reader.spec.limitsChainAtStart) return null;
+  if (reader.spec.mergesInputs) return null;
   const [large, count] = tasks.entries().find(([, size]) => size > INPUT_TASKS_MAX) ?? [];
   return large === undefined
     ? null
