@@ -11,6 +11,7 @@ import type {
 import { OVERDUE_EXIT_CODE } from "../model/job/time-limits.ts";
 import { INFRASTRUCTURE_EXIT_CODE, interrupted } from "./interruption.ts";
 import { isPassedOver } from "../model/job/declared-saves.ts";
+import { isDroppedAtRestart } from "../model/job/resumption.ts";
 import { findNewerWeights, hasAdvanced, isProgress } from "./checkpoints.ts";
 import { inComponent } from "../model/job/components.ts";
 
@@ -167,17 +168,19 @@ export function stalledAtTimeLimit(
   const { steps = [], history } = job;
   const own = steps.filter(({ attempt }) => attempt === number);
   const kept = own.findLast((step) => !isPassedOver(step));
+  const isDropped = kept !== undefined && isDroppedAtRestart(kept);
   // Appended results look like a log.
-  if ((kept?.resultBytes ?? 0) > (from?.resultBytes ?? 0)) return null;
+  if (!isDropped && (kept?.resultBytes ?? 0) > (from?.resultBytes ?? 0)) return null;
   const savedIn = steps.findLast(isProgress)?.attempt ?? 0;
   const causes = history.flatMap((past) =>
     past.number > savedIn && isAtTimeLimit(past.outcome) ? past.outcome.cause : [],
   );
   const stalls = causes.length - causes.findLastIndex((cause) => !("isStalled" in cause));
   const isUnmarked = findNewerWeights(steps)?.attempt === number;
-  const cure =
-    job.checkpointProblem ??
-    (isUnmarked ? "mark its last save, or raise the limit" : "save more often, or raise the limit");
+  const cure = isDropped
+    ? `it has written no file in ${job.spec.checkpoint?.path}, so each attempt begins on a fresh copy. Raise the limit or, if the program continues from its other files, use --checkpoint .`
+    : (job.checkpointProblem ??
+      (isUnmarked ? "mark its last save, or raise the limit" : "save more often, or raise the limit"));
   const fact = `${outcome.reason} with no new checkpoint`;
   if (own.length > 0 && stalls < STALLS_MAX)
     return {

@@ -89,6 +89,13 @@ it.each([
   expect(state).toMatchObject({ kind: "failed", exitCode: 124, reason: expect.stringContaining(cure) });
 });
 
+it("counts an attempt as stalled that has written only beside its checkpoint directory, and names the way out", () => {
+  const job = runToLimits((nth) => ({ ...MINOR, resultBytes: 1_000 + nth, isPreparation: true }));
+  const reason = expect.stringMatching(/no file in out\b.*--checkpoint \.$/);
+  expect(job.history[1]?.outcome).toMatchObject({ kind: "retry", cause: { isStalled: true }, reason });
+  expect(job).toMatchObject({ attempts: 1 + STALLS_MAX, state: { kind: "failed", exitCode: 124, reason } });
+});
+
 it("a cancel in the grace period ends the job, and an inherited checkpoint is not a new one", () => {
   const { cluster, job } = runningJob(requeues);
   saveCheckpoint(cluster, job);

@@ -14,6 +14,7 @@ const LABELS = {
   /** The marked save, with later files. */
   later: { kind: "minor", declaredAt: 1, declaredBy: "mark", marking: "active" },
   guess: GUESS,
+  preparation: { kind: "minor", isPreparation: true },
   unmarked: { ...GUESS, marking: "active" },
   logs: { kind: "minor", marking: "active" },
   lapsed: { ...GUESS, marking: "lapsed" },
@@ -62,6 +63,12 @@ it.each<[readonly Label[][], string | undefined]>([
 ])("after %j, a job and one that resumes from it begin with %s", (attempts, name) => {
   const { chosen, inherited } = withSnapshots(...attempts);
   expect([chosen(), inherited()]).toEqual([name, name]);
+});
+
+it("a restart gets no preparation, but a job that is told to resume does", () => {
+  const { chosen, inherited } = withSnapshots(["preparation"], ["preparation"]);
+  expect([chosen(), inherited()]).toEqual([undefined, "preparation 2.1"]);
+  expect(withSnapshots(["preparation", "guess"]).chosen()).toBe("guess 1.2");
 });
 
 it("a job is told of newer weights, which stay available while it goes on", () => {

@@ -4,6 +4,7 @@ import { adviseResumeFrom } from "../model/job/advised-commands.ts";
 import type { Attempt, JobRecord, Outcome } from "../model/job/job.ts";
 import { NO_SAVE_BYTES_MAX, type CheckpointRecord } from "../model/job/checkpoint.ts";
 import { compareAges, isDeclared, isPassedOver } from "../model/job/declared-saves.ts";
+import { isDroppedAtRestart } from "../model/job/resumption.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import type { StateView } from "./state-view.ts";
 import { locatedCheckpoint } from "./artifacts/holders.ts";
@@ -45,7 +46,9 @@ export function chooseCheckpoint(
   view: Pick<StateView, "nodes" | "files" | "mesh">,
   job: Pick<JobRecord, "steps">,
 ): CheckpointRecord | undefined {
-  const steps = listCandidates(job).map((step) => locatedCheckpoint(view, step));
+  const steps = listCandidates(job)
+    .filter((step) => !isDroppedAtRestart(step))
+    .map((step) => locatedCheckpoint(view, step));
   return steps.findLast((step) => isUsable(view, step)) ?? steps.at(-1);
 }
 

@@ -91,6 +91,8 @@ export interface CheckpointRecord {
   readonly hasNewWeights?: true;
   /** So far the job has changed only files beside its checkpoint directory, so it has nothing to resume from. */
   readonly isOnlyBeside?: true;
+  /** The job has `restartsFresh`, and has neither written a file in its checkpoint directory nor marked a save. */
+  readonly isPreparation?: true;
   /** On shared storage, once the attempt has ended. The paths and sizes of the newest weights. */
   readonly files?: readonly (readonly [path: string, bytes: number])[];
   /** A file in it, not named as a log, to which the job has appended after the mark. */
@@ -168,6 +170,7 @@ export const checkpointRecord: z.ZodType<CheckpointRecord> = z.object({
   begunPath: text.exactOptional(),
   hasNewWeights: z.literal(true).exactOptional(),
   isOnlyBeside: z.literal(true).exactOptional(),
+  isPreparation: z.literal(true).exactOptional(),
   files: z
     .array(z.tuple([text, count]))
     .max(LISTED_FILES_MAX)

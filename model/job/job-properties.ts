@@ -101,6 +101,7 @@ export const JOB_PROPERTIES = {
   // Checkpoints and restarts
   checkpoint: { shown: "translated", mainOnly: true },
   keepsCopy: { shown: "never", mainOnly: true },
+  restartsFresh: { shown: "never", mainOnly: true },
   // A chain passes on the saves that a resumed checkpoint has left out.
   checkpointExclude: { shown: "as it is", kept: "until removal", mainOnly: true },
   checkpointMark: { shown: "as it is", mainOnly: true },

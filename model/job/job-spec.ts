@@ -385,6 +385,8 @@ const oneProgram = z.object({
     .exactOptional(),
   /** Its snapshots also have the changes to its copy outside the checkpoint directory. Admission sets it. */
   keepsCopy: z.literal(true).exactOptional(),
+  /** But a restart gets none of them until the job has written a file in that directory. Admission sets it. */
+  restartsFresh: z.literal(true).exactOptional(),
   /** Patterns as in .gitignore, for entries of the checkpoint directory, and of the copy around it, that no snapshot has. */
   checkpointExclude: listOf(text).exactOptional(),
   /** A shell pattern below the checkpoint directory, for the file that ends each save. */

@@ -1,3 +1,4 @@
+import type { CheckpointRecord } from "./checkpoint.ts";
 import type { Attempt, JobSpec } from "./job.ts";
 
 /**
@@ -8,4 +9,9 @@ export function findResumption(spec: JobSpec, attempt: Attempt): "restored" | "i
   if (attempt.startsOver ?? attempt.from?.isOnlyBeside) return undefined;
   if ((attempt.from ?? spec.resumeBucket) !== undefined) return "restored";
   return attempt.previous === null && spec.resumes === undefined ? undefined : "ifFound";
+}
+
+/** Whether a restart gets a fresh copy instead of this checkpoint. A job that is told to resume from it has it as attempt 0. */
+export function isDroppedAtRestart({ isPreparation, attempt }: CheckpointRecord): boolean {
+  return isPreparation === true && attempt > 0;
 }

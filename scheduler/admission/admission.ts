@@ -3,7 +3,6 @@ import type { Admitted } from "../../model/admitted.ts";
 import { defined } from "../../model/defined.ts";
 import type { Fault } from "../../model/fault.ts";
 import { updatedSpec, type JobUpdate } from "../../model/job/job-change.ts";
-import { hasCodeFolder } from "../../model/job/code-folder.ts";
 import { withSubmitterFacts } from "../../model/job/component-specs.ts";
 import type { JobSpec } from "../../model/job/job.ts";
 import type { Sweep, SweepRules } from "../../model/job/sweep.ts";
@@ -31,6 +30,7 @@ import {
   RULES,
   type Review,
 } from "./rules.ts";
+import { withKeptCopy } from "./kept-copy.ts";
 import { choosesSharing, withSharing } from "./sharing.ts";
 import { withUploadedData } from "../../model/data/project-data.ts";
 import { hasOwnFiles, type ExportTarget } from "../../model/job/export.ts";
@@ -165,7 +165,8 @@ export class Admission {
   #admit(asked: JobSpec, details: Details): Verdict {
     const submitter = this.#caller;
     const confined = this.#confine(
-      this.#withKeptCopy(
+      withKeptCopy(
+        this.#view,
         withSharing(
           this.#view,
           withCommandShell(this.#view, withMergedInputs(this.#view, asked)),
@@ -182,13 +183,6 @@ export class Admission {
         blameDefault(spec, fault),
       ),
     );
-  }
-
-  /** A map keeps no copy, because its items arrive after the restore. */
-  #withKeptCopy(asked: JobSpec): JobSpec {
-    const { keepsCopy: _, ...spec } = asked;
-    const hasCopy = spec.checkpoint !== undefined && hasCodeFolder(spec) && spec.items === undefined;
-    return hasCopy ? { ...spec, keepsCopy: true } : spec;
   }
 
   /** New variables can run any code, with the personal secrets that the job has, or that a sweep's later trials will take. */

@@ -4,6 +4,7 @@ import { bucketUrl } from "../../model/job/export.ts";
 import { isTerminal, type JobRecord } from "../../model/job/job.ts";
 import { declaredTime, isDeclared, isOnSharedStorage } from "../../model/job/declared-saves.ts";
 import { NO_EXPIRY } from "../../model/job/retention.ts";
+import { isDroppedAtRestart } from "../../model/job/resumption.ts";
 import { formatInstant } from "../../model/text/instant.ts";
 import { retainedUntil } from "../../state/artifacts/retention.ts";
 import type { StateView } from "../../state/state-view.ts";
@@ -61,7 +62,8 @@ export function checkpointStatus(view: StateView, job: JobRecord, now: number): 
   const isReachable = (name: string): boolean => view.nodes.get(nodeId(name))?.state.kind === "ready";
   const copies = Math.min(nodes.length, ...holders.map((ofPart) => ofPart.filter(isReachable).length));
   const partial = newest.directoryParts?.flatMap((part) => located(view, part).nodes.filter(isReachable));
-  const canResume = spec.member === undefined && isTerminal(job.state) && !failsOnGuess(job);
+  const canResume =
+    spec.member === undefined && isTerminal(job.state) && !failsOnGuess(job) && !isDroppedAtRestart(newest);
   // On shared storage, later writes may be only logs.
   const markedAt = job.mark?.attempt === newest.attempt && !isDeclared(newest) ? job.mark.at : undefined;
   return {

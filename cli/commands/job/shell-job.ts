@@ -1,4 +1,5 @@
 import { DETACHED_SHELL_START } from "../../../model/job/preemption.ts";
+import { SHELL_UNUSED } from "../../../model/job/shells.ts";
 import { onFirstNode } from "../../../jobfile/command/launch-of.ts";
 import { interruptibleLine, quoteWord, userLine } from "../../../launch/shell.ts";
 import { SHELL_COMMANDS, SHELL_PIPE as PIPE } from "../../../slurm/model/shell-job.ts";
@@ -110,7 +111,7 @@ export async function openShell(
  */
 const KEEP_PLACE = `mkfifo ${PIPE} 2>/dev/null
 { sleep 60; : >${PIPE}; } &
-read -r why <${PIPE} || why="nobody uses its shell any more"
+read -r why <${PIPE} || why="${SHELL_UNUSED}"
 case $why in [0-9]*) sleep 1; exit "$why" ;; esac
 echo "$why" >&2
 exit 1`;

@@ -93,6 +93,77 @@ describe("a restart", () => {
   });
 });
 
+describe("a job that restarts on a fresh copy until its directory has a file", () => {
+  function uploadWithDirectory(gang: TestGang): void {
+    upload(gang);
+    gang.write(0, "pretrained.pt", "uploaded");
+  }
+  /** Each word writes a file, unless it is named here. Snapshots follow each `;`. */
+  const ACTS: Record<string, (gang: TestGang) => void> = {
+    mark: (gang) => gang.mark(0),
+    mkdir: (gang) => fs.mkdirSync(gang.path(0, "saves")),
+    chmod: (gang) => fs.chmodSync(gang.path(0, "pretrained.pt"), 0o600),
+    link: (gang) => fs.symlinkSync("../best.pt", gang.path(0, "last")),
+    rm: (gang) => fs.rmSync(gang.path(0, "cursor")),
+    touch: (gang) => gang.write(0, "done", ""),
+    "on-node-1": (gang) => gang.write(1, "shard", "1"),
+    restart: (gang) => gang.restart(uploadWithDirectory),
+    daemons: (gang) => gang.restartDaemons(),
+  };
+  function interrupt(script: string): readonly [left: object, found: object] {
+    const size = script.includes("node-1") ? 2 : 1;
+    using gang = new TestGang(size, uploadWithDirectory, { keepsCopy: true, restartsFresh: true });
+    for (const part of script.split("; ")) {
+      for (const word of part.split(" ")) (ACTS[word] ?? (() => gang.write(0, word, "written")))(gang);
+      gang.pass(60_000);
+    }
+    const left = gang.files(0, "..");
+    gang.restart(uploadWithDirectory);
+    return [left, gang.files(0, "..")];
+  }
+
+  it.each([
+    ["a small cursor, and results beside it", "../results/1 cursor; ../results/2"],
+    ["an early best.pt", "../best.pt; last.pt"],
+    ["a split that only the first attempt draws", "../split.json; last.pt; restart ../metrics.jsonl"],
+    ["an empty file for a cursor", "../results/1 touch"],
+    ["a log for a cursor", "../results/1 done.log"],
+    ["a link to its save", "../best.pt link"],
+    ["a cursor that it has deleted since", "../results/1 cursor; rm; ../results/2"],
+    ["an overwritten upload for a save", "../vocab pretrained.pt"],
+    ["a marked save beside the directory", "../best.pt mark"],
+    ["a daemon that restarts after the save", "../vocab last.pt; daemons ../results/1"],
+    ["a save in a later attempt", "../half; restart ../vocab; last.pt"],
+    ["a save of another node", "../vocab on-node-1"],
+  ])("keeps all its files with %s", (_, script) => {
+    const [left, found] = interrupt(script);
+    expect(found).toMatchObject(left);
+  });
+
+  it.each([
+    "../unpacked/1",
+    "../unpacked/1; ../unpacked/2 ../best.pt",
+    "mkdir; ../unpacked/1",
+    "chmod ../unpacked/1",
+    "../unpacked/1; restart ../unpacked/1",
+  ])("gets its upload after %s", (script) => {
+    expect(interrupt(script)[1]).toEqual({ ...UPLOAD, "out/pretrained.pt": "uploaded" });
+  });
+
+  it("keeps even its deletions if the directory is the whole copy", () => {
+    using gang = new TestGang(1, upload, { keepsCopy: true, restartsFresh: true });
+    const uploadHere = (): void => ["a", "b"].forEach((name) => gang.write(0, name, "1"));
+    gang.directory = ".";
+    gang.restart(uploadHere);
+    fs.rmSync(gang.path(0, "a"));
+    gang.write(0, "made/file", "");
+    fs.rmSync(gang.path(0, "made/file"));
+    gang.pass(60_000);
+    gang.restart(uploadHere);
+    expect(gang.files(0)).toEqual({ b: "1" });
+  });
+});
+
 describe("a job that resumes from another", () => {
   function train(): TestGang {
     const gang = start();

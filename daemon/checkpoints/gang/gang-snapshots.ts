@@ -23,6 +23,7 @@ import type {
   StoreRequest,
 } from "../snapshots/checkpoint-directory.ts";
 import type { MergedTree } from "../snapshots/checkpoint-worker.ts";
+import { isPreparation } from "../beside/preparation.ts";
 import { coordinateSnapshots, NodeSilent } from "./coordinator.ts";
 import { GangSilence } from "./gang-silence.ts";
 import { RESTORED } from "./merge.ts";
@@ -478,6 +479,7 @@ export class GangSnapshots {
       ...(saveNames && { saveNames }),
       ...(grown && { grown }),
       ...(isOnlyBeside && { isOnlyBeside }),
+      ...(isPreparation({ ...plan, spec: entry.spec, captures }) && { isPreparation: true }),
       savedBytes: tree.savedBytes,
       resultBytes: tree.resultBytes,
       ...(hasOldSaves(tree) && { oneSaveBytes: tree.oneSaveBytes }),

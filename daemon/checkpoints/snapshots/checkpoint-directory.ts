@@ -480,7 +480,9 @@ export class CheckpointDirectory {
       const skippedPath =
         this.#beside?.nameSkipped([...this.#pin.tooLarge, ...this.#pin.files.skipped]) ?? "";
       const [{ isSaving, keepsSave }, saveNamesJson] = [this.#pin, JSON.stringify(this.#watch.names)];
-      return { ...capture, isSaving, grownPath, unreadablePath, skippedPath, keepsSave, saveNamesJson };
+      const isPreparation = this.#beside !== null && capture.isPreparation === true;
+      const paths = { grownPath, unreadablePath, skippedPath };
+      return { ...capture, ...paths, isPreparation, isSaving, keepsSave, saveNamesJson };
     } catch (error) {
       if (error instanceof FileChanged) this.#unsteady.add(error.path);
       this.#snapshot?.discard();

@@ -20,6 +20,8 @@ export interface Capture {
   readonly isNew: boolean;
   /** It differs only in files beside the directory. Those count for none of the following. */
   readonly isOnlyBeside?: boolean;
+  /** The directory is a part of the job's copy, and the job has written no file in it since the previous generation. */
+  readonly isPreparation?: boolean;
   /** The size of the new files, without logs. */
   readonly newBytes: number;
   /** Some of them are weights. */
@@ -122,12 +124,14 @@ export class DirectorySnapshot {
       return this.adopt(old) ? old : [];
     });
     const sums = { own: 0, saves: 0, logs: 0, isNew: false, isNewBeside: false, hasNewWeights: false };
+    let hasWrittenFile = false;
     const describe = (one: Scanned | NodeEntry): NodeEntry => {
       const entry = "ino" in one ? this.#describe(one, read.get(one), pin, isLog(one.path)) : one;
       const [isFresh, isOfTool] = [entry.generation === this.generation, isKnownLog(entry.path)];
       const isNew = isFresh && (!isMarked || ((entry.kind === "file" || entry.kind === "link") && !isOfTool));
       if (isBeside(entry.path)) return ((sums.isNewBeside ||= isNew), entry);
       sums.isNew ||= isNew;
+      hasWrittenFile ||= isFresh && (entry.kind === "link" || (entry.kind === "file" && !entry.restamped));
       if (entry.kind !== "file" || entry.shipped || isOfTool) return entry;
       sums.own += entry.size;
       if (isFresh) sums[entry.log ? "logs" : "saves"] += entry.size;
@@ -160,6 +164,7 @@ export class DirectorySnapshot {
       id,
       isNew: sums.isNew || sums.isNewBeside,
       isOnlyBeside: sums.isNewBeside && !sums.isNew,
+      isPreparation: !hasWrittenFile,
       hasNewWeights: sums.hasNewWeights,
       newBytes: sums.saves,
       hasOnlyLogs: 2 * sums.logs > sums.own,

@@ -7,6 +7,7 @@ import { pathOnDisk } from "../../../transfer/manifest.ts";
 import { scanFolder } from "../../artifacts/trees/scan-folder.ts";
 import type { SaveName } from "../../../model/job/checkpoint.ts";
 import { CheckpointDirectory, type DirectoryCapture, type Observation } from "./checkpoint-directory.ts";
+import { isPreparation } from "../beside/preparation.ts";
 import { levelNodes } from "./marks.ts";
 import { mergeNodes, RESTORED, type NodeEntry } from "../gang/merge.ts";
 import type { RestoreSource } from "../restoring/restore-directory.ts";
@@ -24,6 +25,7 @@ const ignore = (): void => undefined;
 
 interface GangOptions {
   readonly keepsCopy?: boolean;
+  readonly restartsFresh?: true;
   readonly exclude?: readonly string[];
   /** Runs in each attempt, once the directory is restored. */
   readonly setUp?: (gang: TestGang) => void;
@@ -50,6 +52,9 @@ export class TestGang implements Disposable {
   saveNames: readonly SaveName[] | undefined;
   /** Its folder is on tmpfs for speed alone, and stands for a disk. */
   rereads: boolean | undefined = false;
+  readonly #spec: Pick<GangOptions, "restartsFresh">;
+  /** The label of the newest checkpoint. */
+  #before: readonly { readonly attempt: number; readonly isPreparation?: true }[] = [];
   #now = 0;
   #sameAt = 0;
   #attempt = 0;
@@ -60,6 +65,7 @@ export class TestGang implements Disposable {
 
   constructor(size: number, ship: (gang: TestGang) => void = ignore, options: GangOptions = {}) {
     this.size = size;
+    this.#spec = options;
     this.keepsCopy = options.keepsCopy ?? false;
     this.#copyName = this.keepsCopy ? "code" : "";
     this.exclude = options.exclude;
@@ -76,8 +82,9 @@ export class TestGang implements Disposable {
     [this.#attempt, this.#generation] = [this.#attempt + 1, RESTORED];
     ship(this);
     this.restartDaemons();
+    const id = this.#before[0]?.isPreparation ? null : this.newest;
     for (const [index, node] of this.#nodes.entries())
-      node.prepare(imports[index] ?? (this.newest === null ? null : { id: this.newest, hasNewCode }));
+      node.prepare(imports[index] ?? (id === null ? null : { id, hasNewCode }));
     this.#setUp(this);
     for (const node of this.#nodes) node.restoreBeside();
   }
@@ -191,6 +198,8 @@ export class TestGang implements Disposable {
     if (holdsAll(nodes, decision)) this.#taken = nodes;
     this.#sameAt = this.#now;
     if (!captures.some(({ isNew }) => isNew)) return false;
+    const facts = { spec: this.#spec, before: this.#before, seen: nodes, captures };
+    this.#before = [{ attempt: this.#attempt, ...(isPreparation(facts) && { isPreparation: true }) }];
     const merged = [...mergeNodes(level)];
     const id = new StoredTree(this.store, "merge").create().writeManifest(merged);
     const tree = new StoredTree(this.store, id).create();

@@ -22,3 +22,15 @@ it("warns of weights beside the checkpoint directory only while that has none", 
   writeFileSync(join(folder, "__0_0.distcp"), "weights");
   expect(await find()).toBe("");
 });
+
+it("says that a restart would lose them while the directory has no file", async () => {
+  const attemptDir = temporaryFolder();
+  const folder = join(attemptDir, "code/out");
+  const spec = { checkpoint: { path: "out" }, keepsCopy: true, restartsFresh: true };
+  const place = { entry: { job: 7, spec, attempt: {} }, attemptDir, folder, user: null };
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(join(attemptDir, "code/model.pt"), "weights");
+  expect(await findStraySave(place as never, 0)).toContain("a restart would lose");
+  writeFileSync(join(folder, "cursor"), "1");
+  expect(await findStraySave(place as never, 0)).toContain("does not count as a save");
+});

@@ -16,18 +16,21 @@ export async function findStraySave(
 ): Promise<string> {
   const path = join(attemptDir, CODE_FOLDER_NAME);
   if (folder === path) return "";
-  const listWeights = async (where: Parameters<typeof findFiles>[0]): Promise<readonly FoundFile[]> => {
+  const listNew = async (where: Parameters<typeof findFiles>[0], fits = (_: FoundFile) => true) => {
     const pages = await Array.fromAsync(findFiles(where, user), (files) =>
-      files.filter((file) => file.changedAtMs > sinceMs && file.size > 0 && WEIGHTS.test(file.path)),
+      files.filter((file) => file.changedAtMs > sinceMs && fits(file)),
     );
     return pages.flat();
   };
-  const beside = await listWeights({ path, except: [relative(path, folder)] });
+  const beside = await listNew({ path, except: [relative(path, folder)] }, isWeights);
   const stray = beside.find((file) => file.size >= bytesMin && !/(?:^|\/)\./.test(file.path))?.path;
+  if (stray === undefined) return "";
+  const inside = await listNew({ path: folder });
   // The directory's first snapshot comes some seconds after its first save.
-  if (stray === undefined || (await listWeights({ path: folder })).length > 0) return "";
+  if (inside.some(isWeights)) return "";
   const better = stray.includes("/") ? (stray.split("/", 1)[0] ?? "") : ".";
-  const harm = entry.spec.keepsCopy ? "does not count as a save" : "a restart would lose";
+  const startsFresh = entry.spec.restartsFresh && entry.attempt.from === undefined && inside.length === 0;
+  const harm = entry.spec.keepsCopy && !startsFresh ? "does not count as a save" : "a restart would lose";
   const warning = `${entry.spec.checkpoint?.path} contains no checkpoint, but the job has written ${stray}, which ${harm}: if the program loads that file when it starts again, use --checkpoint ${shellWord(better)}`;
   if (!canRerun(entry.spec)) return warning;
   const saves = beside
@@ -37,4 +40,8 @@ export async function findStraySave(
   const isWhole = saves.every(({ changedAtMs }) => Date.now() - changedAtMs >= QUIET_MS);
   const checkpointMark = isWhole ? suggestMark(saves) : undefined;
   return `${warning}. To start from scratch with that: ${formatRerun(entry.job, { from: null, checkpoint: better, checkpointMark })}`;
+}
+
+function isWeights({ path, size }: FoundFile): boolean {
+  return size > 0 && WEIGHTS.test(path);
 }

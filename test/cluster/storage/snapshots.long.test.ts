@@ -77,18 +77,18 @@ it("gives each node its own files beside the directory after a node has died, ov
   await mesh.daemon(second!).start();
 });
 
-it("keeps the files beside the directory before the first save, and gives no resume arguments for them", async () => {
+it("restarts on a fresh copy before the first save, and keeps the files beside the directory after it", async () => {
   const id = await submit(
     `echo \${GPUMESH_RESUMED:-0} >>runs; cat runs
      [ $GPUMESH_ATTEMPT != 2 ] || echo 1 >out/model
      [ $GPUMESH_ATTEMPT = 3 ] || await end`,
   );
-  for (const bytes of [2, 6]) {
+  for (const bytes of [2, 4]) {
     await untilBytes(id, bytes);
     await mesh.client.requeueJob(id);
   }
   await mesh.succeeded(id);
-  expect(await mesh.log(id)).toBe("0\n0\n1\n");
+  expect(await mesh.log(id)).toBe("0\n1\n");
 });
 
 it("replaces a lost copy, and goes on after its own daemon's restart", async () => {

@@ -48,6 +48,10 @@ export interface CaptureDirectoryReply {
    * A file beside the directory that it lacks, or has in an older version; empty for none.
    */
   'skippedPath'?: (string);
+  /**
+   * The directory is a part of the job's copy, and the job has written no file in it since the previous generation.
+   */
+  'isPreparation'?: (boolean);
 }
 
 export interface CaptureDirectoryReply__Output {
@@ -96,4 +100,8 @@ export interface CaptureDirectoryReply__Output {
    * A file beside the directory that it lacks, or has in an older version; empty for none.
    */
   'skippedPath': (string);
+  /**
+   * The directory is a part of the job's copy, and the job has written no file in it since the previous generation.
+   */
+  'isPreparation': (boolean);
 }
