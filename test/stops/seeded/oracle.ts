@@ -30,12 +30,20 @@ export interface History {
   readonly marks: boolean;
   /** Its mark is the last file of a save. */
   readonly isNamed?: boolean;
+  /** The checkpoint directory. Absent if it is the whole folder. */
+  readonly directory?: string;
   /** Whether the rank's folder is to have the path, if the program has written it. */
   readonly concerns: (rank: number, path: string) => boolean;
 }
 
 export interface Fault {
-  readonly kind: "no instant" | "save lost" | "half a save" | "work lost" | "server gone";
+  readonly kind:
+    | "no instant"
+    | "save lost"
+    | "half a save"
+    | "work lost"
+    | "preparation kept"
+    | "server gone";
   /** It counts from 0. */
   readonly run: number;
   readonly detail: string;
@@ -54,6 +62,8 @@ interface Instant {
  * 2. That instant is no earlier than the last declared save. After a lost node, only replicated saves count.
  * 3. If the program marks its saves, the instant is not inside a save.
  * 4. After a stop or a crash, it is the last instant, unless something of a save was written since the last declared one.
+ * 5. Until the program writes a file in its checkpoint directory, the only instant is the job's start, and rule 4 does not hold. A shared
+ *    disk would keep half a preparation, which the program takes for whole. An undisturbed run has all of it.
  *
  * It excuses these things:
  *
@@ -138,6 +148,11 @@ function checkRestore(
     );
   }
 
+  const firstFile = findFirstFile(history, instants);
+  const isFresh = matches[0] === 0;
+  if (newest < firstFile && !isFresh)
+    return fault("preparation kept", newest, "no file was saved, but the folder is that of:", 0);
+
   const saves = listSaves(instants, history.isNamed === true);
   const declared = saves.filter(({ isDeclared }) => isDeclared);
   const due = declared.findLast(
@@ -164,9 +179,18 @@ function checkRestore(
   const left =
     last === undefined ? instants.length - 1 : instants.findIndex(({ entry }) => entry === last) - 1;
   const isBegun = saves.at(-1)?.isDeclared === false;
-  if (!run.hasLostNode && !isBegun && newest < left)
+  if (!run.hasLostNode && !isBegun && newest < left && firstFile <= left)
     return fault("work lost", newest, "no save was begun, but the folder has gone back to:", left);
   return outside;
+}
+
+/** The index of the first instant with a file of the program in its checkpoint directory; Infinity for none. */
+function findFirstFile({ directory }: History, instants: readonly Instant[]): number {
+  if (directory === undefined) return 0;
+  const index = instants.findIndex(
+    ({ entry }) => entry?.kind === "open" && entry.path.startsWith(`${directory}/`),
+  );
+  return index < 0 ? Infinity : index;
 }
 
 interface Save {

@@ -8,6 +8,7 @@ export const PROJECT = { "config.json": "{}\n", "best.pt": "an old model\n", "st
 /** If a program saves sooner after its first step, no time stamp tells the files of its steps from those of the save. */
 const TRAINING_MS_MIN = 3_500;
 const QUEUE_ITEMS = 12;
+const DATA_FILES = 4;
 const DATABASE_PAGES = 4;
 const SMALL_BYTES = 64;
 const SAVE_NAME = /^out\/(?:tmp-)?(?:checkpoint|model|optimizer|state)-(\d+)/;
@@ -26,7 +27,10 @@ export function writeScript(traits: Traits, run: number, found: Folder): readonl
   const { operations, momentAt } = new Script(traits, found, random).writeUpTo(interruption);
   const { cause, idleMs, lastSave } = interruption;
   const rest = operations.slice(momentAt);
-  const logs = new Script(traits, replay(found, operations.slice(0, momentAt)), random).background;
+  const isPreparing = interruption.moment === "preparation";
+  const logs = isPreparing
+    ? []
+    : new Script(traits, replay(found, operations.slice(0, momentAt)), random).background;
   const crash: Operation =
     cause === "error" ? { kind: "exit", code: 1 } : { kind: "die", rank: random.below(countRanks(traits)) };
   const script: Operation[] = [
@@ -52,7 +56,9 @@ export function writeScript(traits: Traits, run: number, found: Folder): readonl
     const last = new Script(traits, replay(found, [...done, ...remainder]), random);
     const isTrained = interruption.moment === "later phase" && index >= momentAt;
     const ending =
-      isInSave || isTrained ? [{ kind: "exit", code: 0 } as const] : last.writeLastSave(lastSave);
+      isInSave || isTrained || isPreparing
+        ? [{ kind: "exit", code: 0 } as const]
+        : last.writeLastSave(lastSave);
     return { ...operation, onSigterm: [...remainder, ...ending] };
   });
 }
@@ -106,6 +112,12 @@ class Script {
 
   /** The operations go on past the moment, to the end of its save or phase. */
   writeUpTo({ saves, moment }: Interruption): { operations: readonly Operation[]; momentAt: number } {
+    if (moment === "preparation") {
+      this.#add({ kind: "wait" });
+      this.#unpack();
+      return { operations: this.#operations, momentAt: 2 + this.#random.below(this.#operations.length - 1) };
+    }
+    if (this.#traits.prepares && !("data" in this.#folder)) this.#unpack();
     this.#prepare();
     let from = 0;
     let to = 0;
@@ -148,6 +160,11 @@ class Script {
     const undeclared = operations.filter(({ kind }) => kind !== "save declared");
     const promised = onSigterm === "promised" ? [{ kind: "save declared" } as const] : [];
     return [...(isMarked ? operations : [...undeclared, ...promised]), { kind: "exit", code: 0 }];
+  }
+
+  #unpack(): void {
+    for (let count = 0; count < DATA_FILES; count++) this.#putNext("data", ".jpg");
+    if ("stale.txt" in this.#folder) this.#remove("stale.txt");
   }
 
   #prepare(): void {

@@ -22,7 +22,7 @@ export interface Interruption {
   readonly event: "none" | "restart" | "lost node";
   /** It has no meaning with a lost node, unless the job was not on that node. */
   readonly cause: "stop" | "error" | "SIGKILL";
-  readonly moment: "inside a save" | "just after a save" | "between saves" | "later phase";
+  readonly moment: "preparation" | "inside a save" | "just after a save" | "between saves" | "later phase";
   /** The saves that the run completes before. */
   readonly saves: number;
   /** For so long the program writes only logs before it is interrupted. Null if it goes on with its work. */
@@ -51,11 +51,24 @@ export interface Traits {
   /** `promised` is a job with `savesOnNotice`. Only with `marked` does the program touch its mark file after that save. */
   readonly onSigterm: "dies" | "marked" | "promised" | "unmarked";
   readonly server: "none" | "sibling" | "child" | "child with a handler";
+  /** Before all else, the program unpacks `data` beside its checkpoint directory, unless that folder exists. */
+  readonly prepares: boolean;
   readonly work: readonly Work[];
   readonly interruptions: readonly Interruption[];
 }
 
 export function chooseTraits(seed: number): Traits {
+  const program = chooseProgram(seed);
+  const random = new Random(`stops/${seed}/preparation`);
+  const prepares = random.chance(0.4);
+  const isCut = prepares && random.chance(0.5);
+  const interruptions = program.interruptions.map((one, run) =>
+    isCut && run === 0 ? ({ ...one, moment: "preparation", saves: 0 } as const) : one,
+  );
+  return { ...program, prepares, interruptions };
+}
+
+function chooseProgram(seed: number): Omit<Traits, "prepares"> {
   const random = new Random(`stops/${seed}`);
   const nodes = random.chance(0.7)
     ? "one"

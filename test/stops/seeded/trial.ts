@@ -59,6 +59,7 @@ export class Trial {
       runs: this.#runs.map((run) => ({ ...run, ...this.#readJournal(run.attempt) })),
       marks: marks !== "never",
       isNamed: marks === "named",
+      directory: "out",
       concerns: this.#concerns,
     };
   }
