@@ -1,11 +1,17 @@
-import { adviseRerun, adviseResumeFrom } from "../model/job/advised-commands.ts";
+import { adviseEditedResume, adviseRerun, adviseResumeFrom } from "../model/job/advised-commands.ts";
 import type { CheckpointRecord } from "../model/job/checkpoint.ts";
 import { findMarking, isDeclared } from "../model/job/declared-saves.ts";
 import { activeAttempt, isTerminal, type JobRecord } from "../model/job/job.ts";
 import { declaresSaveOnNotice } from "../model/job/saves-on-notice.ts";
-import { LAST_WORD_MS, STOP_GRACE_SECONDS_MAX, stopGraceMs } from "../model/job/time-limits.ts";
+import {
+  LAST_WORD_MS,
+  OVERDUE_EXIT_CODE,
+  STOP_GRACE_SECONDS_MAX,
+  stopGraceMs,
+} from "../model/job/time-limits.ts";
 import { span } from "../model/text/span.ts";
-import { isSave } from "./checkpoints.ts";
+import { isSave, LOAD_MS_MAX } from "./checkpoints.ts";
+import { INFRASTRUCTURE_EXIT_CODE } from "./interruption.ts";
 import type { StateView } from "./state-view.ts";
 import { shellWord } from "../model/text/shell-word.ts";
 
@@ -15,6 +21,7 @@ export function listCheckpointWarnings(view: Pick<StateView, "nodes">, job: JobR
   const problems = describeProblem(job).split("\n");
   return [
     ...problems,
+    describeFoundFiles(job),
     describePartialCopy(job),
     describeSlowSave(job),
     describeShortNotice(view, job),
@@ -39,6 +46,24 @@ export function describeProblem(job: JobRecord): string {
 function describePartialCopy({ spec, steps }: JobRecord): string {
   if (steps?.some(({ isPartial }) => isPartial) !== true) return "";
   return `the job resumes without the files beside ${spec.checkpoint?.path}, because their only copy was on a lost node. If it needs them, cancel it, and resume job ${spec.resumes?.job} once that node is back`;
+}
+
+/** For a job whose command has failed soon after a restart, as `mkdir results` does. */
+function describeFoundFiles(job: JobRecord): string {
+  const { state, steps, history } = job;
+  if (state.kind !== "failed" || [OVERDUE_EXIT_CODE, INFRASTRUCTURE_EXIT_CODE].includes(state.exitCode))
+    return "";
+  const { startedAt = null, resumedFromAt } = history.at(-1) ?? {};
+  const paths = steps?.find(({ at }) => at === resumedFromAt)?.ownPaths;
+  if (
+    paths === undefined ||
+    startedAt === null ||
+    state.endedAt - startedAt > LOAD_MS_MAX ||
+    hasSavedSince(job)
+  )
+    return "";
+  const names = paths.map((path) => shellWord(path)).join(", ");
+  return `the job failed soon after it restarted among its earlier files, such as ${names}. If a step fails because they exist, as mkdir does without -p, edit the command and continue: ${adviseEditedResume(job)}`;
 }
 
 function describeOverlap(job: JobRecord): string {
@@ -106,10 +131,13 @@ export function failsOnGuess(job: JobRecord): boolean {
 }
 
 function hasOnlyUnreadGuess(job: JobRecord): boolean {
-  const { steps = [], attempts } = job;
   const unread = findUnread(job);
-  if (unread === undefined || isDeclared(unread)) return false;
-  return !steps.some((step) => step.attempt === attempts && isSave(step));
+  return unread !== undefined && !isDeclared(unread) && !hasSavedSince(job);
+}
+
+/** In its newest attempt. */
+function hasSavedSince({ steps = [], attempts }: JobRecord): boolean {
+  return steps.some((step) => step.attempt === attempts && isSave(step));
 }
 
 function findUnread({ steps, attempts }: JobRecord): CheckpointRecord | undefined {
@@ -125,7 +153,9 @@ function describeUnread(job: JobRecord): string {
   if (failsOnGuess(job))
     return `the job failed on a snapshot that it has not read, and that may hold no save, only files such as samples. To begin anew: ${adviseRerun(job)}. If it does hold a save, correct the program and keep that work: ${goBack}`;
   // A node reports the unread checkpoint just before the exit code, which decides the advice.
-  if (!isTerminal(state) && hasOnlyUnreadGuess(job)) return fact;
+  if (!isTerminal(state) && !hasSavedSince(job)) return fact;
+  if (state.kind === "failed" && !hasSavedSince(job))
+    return "the job failed before it read the restored checkpoint: if the program loads that only with a flag, give the flag in --resume-args";
   const cure =
     spec.resumeArgs === undefined
       ? "make it load its last save, and pass any flag for that with --resume-args"

@@ -27,11 +27,17 @@ export function adviseResume(job: Advised): string {
   return job.spec.member === undefined ? `${adviseRerun(job)} --resume` : adviseRequeue(job);
 }
 
-/** Continues an ended job with the user's present code, from the checkpoint that is kept for this attempt. */
+/** Continues an ended job with the user's present code, from the checkpoint that is kept for this attempt, or else its newest. */
 export function adviseResumeFrom(
   job: Advised & { readonly spec: Pick<JobSpec, "toolkit"> },
-  attempt: number,
+  attempt?: number,
 ): string {
-  const option = `--resume-from ${formatJobNumber(job)}@${attempt}`;
+  const option = `--resume-from ${formatJobNumber(job)}${attempt === undefined ? "" : `@${attempt}`}`;
   return isBatchScript(job.spec) ? `gpumesh job submit ${option} SCRIPT` : `gpumesh run ${option} -- COMMAND`;
+}
+
+/** Continues an ended job from its newest checkpoint, with another command. A rerun cannot change a batch script. */
+export function adviseEditedResume(job: Parameters<typeof adviseResumeFrom>[0]): string {
+  const needsSubmit = isBatchScript(job.spec) || job.spec.member !== undefined;
+  return needsSubmit ? adviseResumeFrom(job) : `${adviseResume(job)} -- COMMAND`;
 }

@@ -39,6 +39,8 @@ export const SAVE_NAMES_MAX = 64;
 export const saveName = z.tuple([text, count, count]).readonly();
 export type SaveName = z.infer<typeof saveName>;
 
+export const OWN_PATHS_MAX = 5;
+
 const gangWrites = z.object({
   /** How many nodes have written files other than logs. */
   writers: count,
@@ -97,6 +99,10 @@ export interface CheckpointRecord {
   readonly files?: readonly (readonly [path: string, bytes: number])[];
   /** A file in it, not named as a log, to which the job has appended after the mark. */
   readonly grown?: string;
+  /** The same for a later snapshot that holds the marked save. Only a restart from it causes a warning. */
+  readonly grownLater?: string;
+  /** The oldest few of the topmost entries that the job has written in its copy. A restart may fail because they exist. */
+  readonly ownPaths?: readonly string[];
   /** The size of the files that may be a save: without uploaded files and the logs of known tools. */
   readonly savedBytes?: number;
   /** The size of the files that the job has written, also beside the directory, without logs and settings. */
@@ -176,6 +182,8 @@ export const checkpointRecord: z.ZodType<CheckpointRecord> = z.object({
     .max(LISTED_FILES_MAX)
     .exactOptional(),
   grown: text.exactOptional(),
+  grownLater: text.exactOptional(),
+  ownPaths: z.array(text).max(OWN_PATHS_MAX).exactOptional(),
   savedBytes: count.exactOptional(),
   resultBytes: count.exactOptional(),
   oneSaveBytes: count.exactOptional(),

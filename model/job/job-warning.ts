@@ -10,6 +10,7 @@ export const JOB_WARNING_KINDS = [
   "partialMetric",
   "conflictingInputs",
   "numberedTables",
+  "repeatedLines",
 ] as const;
 
 export type JobWarningKind = (typeof JOB_WARNING_KINDS)[number];

@@ -120,6 +120,17 @@ export class BesideFiles {
     this.sinceTouch.take({ ...changes, deleted: [...changes.deleted.filter(isLate), ...removed] }, markedAt);
   }
 
+  /** The entries that the job has written or made, without those inside its new folders. By their paths in the copy. */
+  listTopmost(): readonly Scanned[] {
+    const isOriginal = (path: string): boolean => path === "" || this.#originals?.has(path) === true;
+    const isTopmost = ({ path, kind }: Scanned): boolean =>
+      isOriginal(parentPath(path)) && !(kind === "folder" && isOriginal(path));
+    return this.#scanned
+      .values()
+      .filter((one) => isTopmost(one) && this.#listing.has(`${this.#top.path}/${one.path}`))
+      .toArray();
+  }
+
   /** For a warning; empty for none. @param skipped the files that a snapshot has not stored */
   nameSkipped([first]: readonly Scanned[]): string {
     return this.#hasTooMany ? "*" : shownPath(parseBeside(first?.path ?? "")?.path ?? "");

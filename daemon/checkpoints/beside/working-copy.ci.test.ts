@@ -317,6 +317,43 @@ describe("a job that resumes from another", () => {
   });
 });
 
+describe("a snapshot names", () => {
+  it("the topmost entries that the job has written beside the directory, the oldest first", () => {
+    using gang = start();
+    for (const name of ["../results/a/1", "../data/c", "../__pycache__/a.pyc", "../best.pt", "step"])
+      gang.write(0, name, "1");
+    fs.rmSync(gang.path(0, "../data/a"));
+    gang.pass(3_000);
+    expect(gang.captures).toMatchObject([{ ownPaths: ["best.pt", "results", "data/c"] }]);
+  });
+
+  it("those in the directory if that is the whole copy", () => {
+    using gang = start();
+    gang.directory = ".";
+    gang.restart(() => gang.write(0, "train.py", "code"));
+    gang.write(0, "results/1", "1");
+    gang.pass(3_000);
+    expect(gang.captures).toMatchObject([{ ownPaths: ["results"] }]);
+  });
+
+  it.each([
+    ["scores.jsonl", "scores.jsonl"],
+    ["../scores.jsonl", "scores.jsonl"],
+    ["train.log", ""],
+  ])("%s as %j if the job has appended to it since its mark", (path, grownPath) => {
+    using gang = start();
+    const append = (): void => (gang.awaitTick(), fs.appendFileSync(gang.path(0, path), "row\n"));
+    append();
+    gang.write(0, "state.pt", "1".repeat(2e6));
+    gang.mark(0);
+    gang.pass(0);
+    expect(gang.captures).toMatchObject([{ grownPath: "" }]);
+    append();
+    expect(gang.pass(60_000)).toBe(true);
+    expect(gang.captures).toMatchObject([{ keepsSave: true, grownPath }]);
+  });
+});
+
 describe("a change beside the directory", () => {
   it("begins a save while it is a model that is being written", async () => {
     using gang = start();

@@ -11,6 +11,7 @@ import {
   type CheckpointRecord,
   type SaveName,
 } from "../../../model/job/checkpoint.ts";
+import { defined } from "../../../model/defined.ts";
 import { entryKey } from "../../agent/ledger.ts";
 import { callPeer } from "../../mesh/call-peer.ts";
 import type { Transfers } from "../../artifacts/streams/transfers.ts";
@@ -140,6 +141,7 @@ export class GangSnapshots {
     const { entry } = this.#own;
     const { from } = entry.attempt;
     if (from === undefined || from.isOnlyBeside) this.#watchForStraySaves().catch(() => undefined);
+    await this.#warnOfRepeatedLines();
     await coordinateSnapshots(
       {
         automatic: entry.spec.checkpoint?.automatic === true,
@@ -210,6 +212,17 @@ export class GangSnapshots {
     await this.#reportReading(awaitsRead, uses.has("read"));
     await this.#warnOfNamedMark(nodes);
     return nodes;
+  }
+
+  /** The lines stay in the job's results, so the warning outlasts that checkpoint. */
+  async #warnOfRepeatedLines(): Promise<void> {
+    const { entry } = this.#own;
+    const { from, format = 0 } = entry.attempt;
+    const path = from?.grownLater ?? from?.grown;
+    if (path === undefined || format < 11) return;
+    const text = `the job resumed with lines in ${path} from after its last mark, so the file has them twice unless the program skips them: check it. To prevent that, write the file as a part of each save`;
+    // It rejects only when the daemon ends.
+    await warnJob(this.#mesh, entry, "repeatedLines", text).catch(() => undefined);
   }
 
   /** One node's match is enough for the gang. */
@@ -467,6 +480,8 @@ export class GangSnapshots {
       plan.before.every((step) => step.isOnlyBeside) &&
       captures.every((capture) => !capture.isNew || capture.isOnlyBeside);
     const grown = captures.find(({ grownPath }) => grownPath)?.grownPath;
+    const { ownPaths } = captures.find((capture) => capture.ownPaths?.length) ?? {};
+    const ofFormat11 = (entry.attempt.format ?? 0) >= 11 && defined({ ownPaths, grownLater: kept && grown });
     const files = captures.some(({ newBytes }) => newBytes > 0) ? "files" : "logs";
     const added = captures.some(({ hasNewWeights }) => hasNewWeights) ? "weights" : files;
     const saveNames = decision.declaredBy && tree.isUneven !== true && findSaveNames(captures);
@@ -477,7 +492,8 @@ export class GangSnapshots {
       snapshot: { generation, kind },
       ...(kept ?? labelSnapshot(plan, added)),
       ...(saveNames && { saveNames }),
-      ...(grown && { grown }),
+      ...(grown && decision.declaredBy && { grown }),
+      ...ofFormat11,
       ...(isOnlyBeside && { isOnlyBeside }),
       ...(isPreparation({ ...plan, spec: entry.spec, captures }) && { isPreparation: true }),
       savedBytes: tree.savedBytes,

@@ -13,7 +13,7 @@ import {
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { LAST_SAVE_NAME, SAVE_BEGIN_NAME } from "../../../launch/layout.ts";
-import type { SaveName } from "../../../model/job/checkpoint.ts";
+import { OWN_PATHS_MAX, type SaveName } from "../../../model/job/checkpoint.ts";
 import { isKnownLog, isNamedAsLog, mayBeSave } from "../../../transfer/save-names.ts";
 import type { CoveredFile } from "../../artifacts/results/coverage.ts";
 import { StoredTree } from "../../artifacts/trees/block-store.ts";
@@ -35,6 +35,7 @@ import {
   COMMON,
   RESTORED,
   withParents,
+  type LiveEntry,
   type MergedEntry,
   type NodeEntry,
   type RestoredFor,
@@ -67,7 +68,7 @@ import { checkUnreadable } from "./unreadable-entries.ts";
 import { findMapped, findOpenForWriting } from "../watching/writers.ts";
 
 import type { BesideFiles } from "../beside/beside-files.ts";
-import { isBeside } from "../beside/beside-paths.ts";
+import { isBeside, parseBeside } from "../beside/beside-paths.ts";
 import { findTooLarge } from "../beside/fit-to-disk.ts";
 import { WorkingCopy, type CopyOptions } from "../beside/working-copy.ts";
 import { toExclusion } from "./exclusions.ts";
@@ -210,6 +211,8 @@ export class CheckpointDirectory {
   #maps = { names: new Set() as ReadonlySet<string>, flushed: new Set<string>() };
   #hasMaps = false;
   #hasScanned = false;
+  /** The names at the top of the directory that came with the job. */
+  #uploaded: ReadonlySet<string | undefined> | null = null;
   #unreadable: string[] = [];
   #listing: Listing = new Map();
   #sorted: {
@@ -460,7 +463,9 @@ export class CheckpointDirectory {
         this.#hold(snapshot, chosen, null, pids);
       }
       if (this.#pin === null || this.#snapshot?.generation !== request.generation) return null;
-      if (request.at === "mark") grownPath = this.#findGrownSinceMark(this.#pin.listing);
+      if (request.at === "mark") grownPath = this.#findGrownSince(this.#scan.markedAt, this.#pin.listing);
+      else if (this.#pin.keepsSave && request.isDeclared !== true)
+        grownPath = this.#findGrownSince(this.#watch.declaredAt, this.#pin.listing);
       if (request.at === "named") grownPath = this.#named?.grownPath ?? "";
       const { store, attempt, lanes = 1 } = this.#options;
       const target = {
@@ -481,7 +486,7 @@ export class CheckpointDirectory {
         this.#beside?.nameSkipped([...this.#pin.tooLarge, ...this.#pin.files.skipped]) ?? "";
       const [{ isSaving, keepsSave }, saveNamesJson] = [this.#pin, JSON.stringify(this.#watch.names)];
       const isPreparation = this.#beside !== null && capture.isPreparation === true;
-      const paths = { grownPath, unreadablePath, skippedPath };
+      const paths = { grownPath, unreadablePath, skippedPath, ownPaths: this.#listOwnPaths() };
       return { ...capture, ...paths, isPreparation, isSaving, keepsSave, saveNamesJson };
     } catch (error) {
       if (error instanceof FileChanged) this.#unsteady.add(error.path);
@@ -499,11 +504,34 @@ export class CheckpointDirectory {
   }
 
   /** Nobody knows how long such a file was at the mark, so a job that resumes writes its last lines again. */
-  #findGrownSinceMark(entries: readonly Scanned[]): string {
-    const hasGrown = ({ path, ctimeMs }: Scanned): boolean =>
-      ctimeMs > this.#scan.markedAt && this.#detector.hasOnlyGrown(path, ctimeMs - 1);
-    const grown = entries.find((one) => one.kind === "file" && hasGrown(one) && !isNamedAsLog(one.path));
-    return shownPath(grown?.path ?? "");
+  #findGrownSince(markedAt: number, entries: readonly Scanned[]): string {
+    const { path = "" } =
+      entries.find(
+        (one) =>
+          one.kind === "file" && one.ctimeMs > markedAt && this.#hasGrown(one) && !isNamedAsLog(one.path),
+      ) ?? {};
+    return shownPath(parseBeside(path)?.path ?? path);
+  }
+
+  /** As in `CheckpointRecord`. */
+  #listOwnPaths(): string[] {
+    if (this.#copy === null) return [];
+    return (this.#beside?.listTopmost() ?? this.#listTopmost())
+      .filter(({ path }) => !isKnownLog(path))
+      .toSorted((a, b) => a.birthtimeMs - b.birthtimeMs)
+      .slice(0, OWN_PATHS_MAX)
+      .map(({ path }) => shownPath(path));
+  }
+
+  /** The entries at the top of the directory that did not come with the job. */
+  #listTopmost(): readonly Scanned[] {
+    const base = this.#tree(RESTORED);
+    const uploaded = (this.#uploaded ??= new Set(
+      (base.id === null ? [].values() : base.entries<LiveEntry>(base.id))
+        .filter(({ shipped }) => shipped)
+        .map(({ path }) => path.split("/", 1)[0]),
+    ));
+    return [...this.#listing.values()].filter(({ path }) => !path.includes("/") && !uploaded.has(path));
   }
 
   /** Deletes those of these folders that hold nothing but what the snapshot of this generation has. */

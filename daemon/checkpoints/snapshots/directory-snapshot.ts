@@ -32,6 +32,8 @@ export interface Capture {
   readonly isSaving: boolean;
   /** A file of results that has lines from after the mark; empty or absent for none. */
   readonly grownPath?: string;
+  /** As in `CheckpointRecord`. */
+  readonly ownPaths?: string[];
   /** An entry that it lacks because the job's user cannot read it; empty or absent for none. */
   readonly unreadablePath?: string;
   /** A file beside the directory that it lacks, or has in an older version; empty or absent for none. */

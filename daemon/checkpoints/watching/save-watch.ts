@@ -63,6 +63,11 @@ export class SaveWatch {
     return !this.#isTouchNew && !this.#isBegun;
   }
 
+  /** As in `LastSave`. */
+  get declaredAt(): number {
+    return this.#begun.last.declaredAt;
+  }
+
   get changedPath(): string | undefined {
     return this.#sinceTouch.changedPath ?? parseBeside(this.#beside?.sinceTouch.changedPath ?? "")?.path;
   }

@@ -52,6 +52,10 @@ export interface CaptureDirectoryReply {
    * The directory is a part of the job's copy, and the job has written no file in it since the previous generation.
    */
   'isPreparation'?: (boolean);
+  /**
+   * The oldest few of the topmost entries that the job has written in its copy.
+   */
+  'ownPaths'?: (string)[];
 }
 
 export interface CaptureDirectoryReply__Output {
@@ -104,4 +108,8 @@ export interface CaptureDirectoryReply__Output {
    * The directory is a part of the job's copy, and the job has written no file in it since the previous generation.
    */
   'isPreparation': (boolean);
+  /**
+   * The oldest few of the topmost entries that the job has written in its copy.
+   */
+  'ownPaths': (string)[];
 }
