@@ -386,8 +386,6 @@ function toArray(view: StateView, array: JobArray, tasks: readonly JobSummary[])
 function whyPrivate(store: Store, { spec, submittedBy }: Earlier, user: Principal): string | null {
   if (submittedBy === user.name) return null;
   if (hasOwnSecrets(spec)) return `has secrets of ${submittedBy}`;
-  if (!isDeepStrictEqual(asSeenBy(user, { spec, submittedBy }).spec, spec))
-    return `has variables whose values only ${submittedBy} and operators see`;
   const [origin] = listSecretOrigins(spec);
   if (origin !== undefined) return `reads files of job ${origin}, which may hold secrets of ${submittedBy}`;
   const restricted = spec.data?.find(({ hub, isPrivate }) => hub && isPrivate);
@@ -398,7 +396,9 @@ function whyPrivate(store: Store, { spec, submittedBy }: Earlier, user: Principa
   const isPrivate = mesh?.userIsolation === true && isConfined(user);
   const folder = spec.data?.find((one) => !isNamed(one) && one.isPrivate);
   const use = (spec.code && "runs code") ?? (spec.items && "has items") ?? (folder && "reads data");
-  return isPrivate && use !== undefined ? `${use} that ${submittedBy} uploaded` : null;
+  if (isPrivate && use !== undefined) return `${use} that ${submittedBy} uploaded`;
+  const seesAll = isDeepStrictEqual(asSeenBy(user, { spec, submittedBy }).spec, spec);
+  return seesAll ? null : `has variables whose values only ${submittedBy} and operators see`;
 }
 
 /**
