@@ -66,7 +66,7 @@ export function setupFailure(
   const advice =
     earlier === undefined
       ? ""
-      : `. It ran among the files of job ${earlier}: if it makes a path that exists there, make that in $GPUMESH_SETUP_DIR instead, as in git clone URL $GPUMESH_SETUP_DIR/lib`;
+      : `. It ran among the files of job ${earlier}: if it makes a path that exists there, make that in $GPUMESH_SETUP_DIR instead, as in git clone URL $GPUMESH_SETUP_DIR/src`;
   const said = reason === null ? "" : `: ${reason}`;
   return `the set-up of the job's code ended with exit code ${code}${said}; full output: gpumesh job logs ${job} --command ${command}${advice}`;
 }
