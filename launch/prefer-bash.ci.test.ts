@@ -30,6 +30,12 @@ describe("a command that is right in /bin/sh", () => {
     expect(runLine(`printenv ${name}`, { spec, env: { [name]: "8" } }).stdout).toBe("8\n");
   });
 
+  it("catches no SIGTERM, so that a stop does not take it for a program that saves", () => {
+    const { stdout } = runLine("true & wait; grep SigCgt /proc/$$/status; true");
+    expect(Number.parseInt(stdout.trim().slice(-4), 16) & (1 << 14)).toBe(0);
+    expect(stdout).toContain("SigCgt");
+  });
+
   it("reads no start-up file, not even below sshd", () => {
     const home = mkdtempSync(join(tmpdir(), "bashrc-"));
     onTestFinished(() => rmSync(home, { recursive: true }));
@@ -49,6 +55,9 @@ describe("a command that is right in /bin/sh", () => {
     "TOKEN=hunter2 sh -c 'kill -KILL $$'",
     "TOKEN=hunter2 sh -c 'kill -SEGV $$'; :",
     "TOKEN=hunter2 (",
+    "(TOKEN=hunter2-long sh -c 'kill -KILL $$'; :); :",
+    "{ TOKEN=hunter2-long sh -c 'kill -KILL $$'; :; } & wait $!",
+    "f() { TOKEN=hunter2-long sh -c 'kill -KILL $$'; :; }; f & wait $!",
   ])("does not print its variables: %j", (script) => {
     const { status, stderr } = runLine(script);
     expect(status).not.toBe(0);
@@ -64,6 +73,7 @@ describe("a command that is right in /bin/sh", () => {
 it.for([
   'echo on >lr.txt; echo "$(<lr.txt)"',
   "mkdir -p runs/on && cd $_ && basename $PWD",
+  "echo on >a; PYTHONPATH=src/models true; (GPU=$gpu_number N=1 echo $(<a))",
   "mkdir on; cd $_; basename $PWD",
   "trap 'kill $(jobs -p)' EXIT; sleep 20 & echo on",
   "sleep 20 & echo on; kill %1",
