@@ -16,9 +16,9 @@ export async function findStraySave(
 ): Promise<string> {
   const path = join(attemptDir, CODE_FOLDER_NAME);
   if (folder === path) return "";
-  const listNew = async (where: Parameters<typeof findFiles>[0], fits = (_: FoundFile) => true) => {
+  const listNew = async (where: Parameters<typeof findFiles>[0], fits?: typeof isWeights) => {
     const pages = await Array.fromAsync(findFiles(where, user), (files) =>
-      files.filter((file) => file.changedAtMs > sinceMs && fits(file)),
+      files.filter((file) => file.changedAtMs > sinceMs && fits?.(file) !== false),
     );
     return pages.flat();
   };
