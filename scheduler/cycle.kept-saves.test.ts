@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { FairPool, ON_NOTICE, ON_TIMER } from "./cycle.fair-pool.fixture.ts";
+import { FairPool, ON_NOTICE, ON_TIMER, ONLY_DIRECTORY } from "./cycle.fair-pool.fixture.ts";
 import { describeUnsavedWork } from "./explain/unsaved-work.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import { mayBackfill, whyNeverPreempted } from "../state/protection.ts";
@@ -69,19 +69,39 @@ describe.each(["mark", "notice"])("a job that declares its saves by %s", (way) =
   });
 });
 
-it.each([
-  ["in its checkpoint directory", {}, 1],
-  ["only beside its checkpoint directory", { isOnlyBeside: true as const }, 0],
-])("a job on a copy that marks a save %s is preempted so often: %j, %i", (_, step, stops) => {
-  const { pool, training } = contest({ ...ON_COPY, ...ON_TIMER }, "snapshot");
-  pool.save(training, step);
+it.each([{}, { isOnlyBeside: true as const }])(
+  "a job on a copy is preempted after a marked snapshot: %j",
+  (step) => {
+    const { pool, training } = contest({ ...ON_COPY, ...ON_TIMER }, "snapshot");
+    pool.save(training, step);
+    pool.after(0);
+    expect(pool.stops).toHaveLength(1);
+  },
+);
+
+it("a job whose save on notice misses its directory is told of its loss, and is then spared", () => {
+  const { pool, training } = contest({ ...ON_COPY, ...ON_NOTICE }, "notice");
+  pool.after(0, "stay");
+  pool.save(training, { onNotice: true, isPreparation: true });
+  pool.stop(training);
+  expect(pool.job(training).state).toMatchObject({
+    because: expect.stringMatching(/was lost.*nothing in out/),
+  });
+  expect(whyNeverPreempted(pool.job(training), pool.now)).toMatch(/saved nothing/);
+});
+
+it("a job that has only unpacked its data is not told that it resumes from a snapshot", () => {
+  const { pool, training } = contest({ ...ON_COPY, ...ONLY_DIRECTORY }, "snapshot", { priority: "high" });
+  pool.save(training, { isPreparation: true, snapshot: { generation: 2, kind: "quiet" } });
   pool.after(0);
-  expect(pool.stops).toHaveLength(stops);
+  expect(pool.job(training).state).toMatchObject({
+    because: expect.stringMatching(/; it declared no save in its last \w+$/),
+  });
 });
 
 it("a job that saves on notice is preempted, although it has only unpacked its data so far", () => {
   const { pool, training } = contest({ ...ON_COPY, ...ON_NOTICE }, "notice");
-  pool.save(training, { isOnlyBeside: true, snapshot: { generation: 2, kind: "quiet" } });
+  pool.save(training, { isPreparation: true, snapshot: { generation: 2, kind: "quiet" } });
   pool.after(0);
   expect(pool.stops).toHaveLength(1);
 });

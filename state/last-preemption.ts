@@ -11,6 +11,7 @@ import { isReturning } from "../model/job/short-job.ts";
 import { isStopAtMark } from "./preemption.ts";
 import type { LastPreemption } from "../model/job/preemption.ts";
 import type { ResumeTest } from "../model/job/resume-test.ts";
+import { isDroppedAtRestart } from "../model/job/resumption.ts";
 import { declaresSaveOnNotice } from "../model/job/saves-on-notice.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import { span } from "../model/text/span.ts";
@@ -100,7 +101,9 @@ function describeLoss(job: JobRecord, preempted: Stop): string {
   if (isFromMark) return unsaved;
   const declaredAt = lastDeclaredAt(job);
   const undeclared = `it declared no save in its last ${span(lostMs)}`;
-  const newest = steps?.findLast((step) => step.attempt === attempts && isProgress(step));
+  const newest = steps?.findLast(
+    (step) => step.attempt === attempts && isProgress(step) && !isDroppedAtRestart(step),
+  );
   if (newest === undefined || isDeclared(newest) || newest.at <= (declaredAt ?? 0))
     return declaredAt === undefined ? undeclared : unsaved;
   const event = newest.snapshot === undefined ? "write in" : "snapshot of";

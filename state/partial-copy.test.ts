@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { nodeId } from "../model/ids.ts";
 import { decideDeletion } from "./artifacts/gate.ts";
 import { CatalogueLookup } from "./artifacts/lookup.ts";
 import { keepsContent } from "./artifacts/plan.fixture.ts";
@@ -41,7 +42,7 @@ it("a partial copy retires no older whole checkpoint, to which a restart goes ba
 
 it("a partial copy permits no scale-down", () => {
   const { cluster } = training("1a");
-  const verdict = decideDeletion(new CatalogueLookup(cluster.state, cluster.now), "dev1", {
+  const verdict = decideDeletion(new CatalogueLookup(cluster.state, cluster.now), nodeId("dev1"), {
     kind: "scaleDown",
   });
   expect(verdict).toMatchObject({

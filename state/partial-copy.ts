@@ -19,7 +19,7 @@ export function choosePartialCopy(
   const partials = steps.map(({ directoryParts: parts, ...step }) => parts && { ...step, parts });
   const newest = partials.findLastIndex((partial) => partial !== undefined && isThere(partial));
   const isBetter = (step: CheckpointRecord, at: number): boolean =>
-    at >= newest || (step.isOnlyBeside !== true && (isDeclared(step) || classifySave(step) === "finished"));
+    at >= newest || isDeclared(step) || classifySave(step) === "finished";
   const partial = partials[newest];
   if (partial === undefined || steps.some((step, at) => isBetter(step, at) && isThere(step)))
     return undefined;

@@ -7,6 +7,7 @@ import { isMarked, type CheckpointRecord, type Marking } from "./checkpoint.ts";
 import { findFolderInPlace } from "./in-place.ts";
 import type { JobRecord, JobSpec } from "./job.ts";
 import { locatePath } from "./locate-path.ts";
+import { isDroppedAtRestart } from "./resumption.ts";
 import { declaresSaveOnNotice } from "./saves-on-notice.ts";
 
 /** A job is at its mark for this long. */
@@ -66,7 +67,8 @@ export function saysItResumes({ spec, steps, mark }: JobRecord): boolean {
 export function dropsSaves(job: JobRecord): boolean {
   const { spec, steps } = job;
   if (spec.checkpoint === undefined) return saysItResumes(job) && findFolderInPlace(spec) === null;
-  return steps?.findLast(isDeclared)?.isOnlyBeside === true;
+  const declared = steps?.findLast(isDeclared);
+  return declared !== undefined && isDroppedAtRestart(declared);
 }
 
 /** Whether the job file promises a save at SIGTERM, or the mark file. */

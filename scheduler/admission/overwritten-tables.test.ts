@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { parseJobFile } from "../../jobfile/parse-job-file.ts";
 import { resolve } from "../../jobfile/resolve.ts";
+import { jobId } from "../../model/ids.ts";
 import type { JobSpec } from "../../model/job/job.ts";
 import type { Principal } from "../../model/users/principal.ts";
 import { TestCluster } from "../../state/testing/cluster.fixture.ts";
@@ -15,7 +16,7 @@ function submit(command: string, properties: object = {}, stored: Partial<JobSpe
     cluster.register(name, { volumes: [{ kind: "shared" }], machine: { id: "one", jobsDir: `/${name}` } });
   const parsed = parseJobFile(JSON.stringify({ command, nodes: 2, everyNode: true, ...properties }));
   if (parsed.kind === "faults") throw new Error(JSON.stringify(parsed.faults));
-  const ada = { name: "ada", role: "owner", credential: { kind: "certificate" } } as Principal;
+  const ada = { name: "ada", role: "owner", credential: { kind: "admin" } } as Principal;
   const verdict = new Admission(cluster.state, ada, cluster.now).submit(
     { ...resolve(parsed.job), ...stored },
     [],
@@ -54,7 +55,12 @@ it.each([
 });
 
 it("reruns a stored job that redirects to a table", () => {
-  const stored = { shared: true, sharedWorkingDirectory: true, fromPool: { shared: true }, rerunOf: 1 };
+  const stored = {
+    shared: true,
+    sharedWorkingDirectory: true,
+    fromPool: { shared: true },
+    rerunOf: jobId(1),
+  };
   expect(submit(SCORE, {}, stored as Partial<JobSpec>)).toBe("");
 });
 
