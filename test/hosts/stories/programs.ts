@@ -67,27 +67,29 @@ function writeProgram({ hasVenv }: Story, job: StoryJob, control: string): reado
 }
 
 /** Tasks do not depend on each other, so none looks at another's files. */
-function writeTask({ name, command, hasOneOutput }: StoryJob): readonly string[] {
+function writeTask({ name, command, hasOneOutput, table }: StoryJob): readonly string[] {
   const own = `part-${name}.00000$index.txt`;
   return [
-    `report before '*-${name}.*txt'`,
+    `report before '*-${name}.*'`,
     `write ${own} "task $index"`,
     `[ ! -f model.txt ] || cat model.txt >>${own}`,
     ...(hasOneOutput && command !== "map" ? [`write last-${name}.txt "task $index"`] : []),
-    `report after "*-${name}.*$((1 - index)).txt"`,
+    ...(table === "none" ? [] : [`append rows-${name}.csv "task $index"`]),
+    `report after "*-${name}.*$((1 - index)).???"`,
+    ...(table === "numbered" ? [`mv rows-${name}.csv rows-${name}.00000$index.csv`] : []),
     // A map promises that all files of one name arrive, under the names that they have had so far.
     ...(hasOneOutput && command === "map" ? [`[ -z "$GPUMESH_MAP_RUN" ] || mv ${own} part-${name}.txt`] : []),
   ];
 }
 
 function writeWork(job: StoryJob, hasVenv: boolean): readonly string[] {
-  const { name, interruption } = job;
+  const { name, interruption, checkpoint } = job;
   const all = [
     { rank: 0, line: `write result-${name}.txt ${hasVenv ? '"$(tool || echo no tool)"' : name}` },
     ...job.turns,
     ...listHeldTurns(job),
   ].map(({ rank, line }) => `turn ${rank} '${line}'`);
-  if (interruption !== "crash" && interruption !== "requeue")
+  if (checkpoint === null)
     return [
       ...(interruption === "none" ? [] : ["interrupt 'exit 4'"]),
       "report before",
@@ -95,17 +97,17 @@ function writeWork(job: StoryJob, hasVenv: boolean): readonly string[] {
       "report after",
     ];
   const half = 1 + Math.ceil(job.turns.length / 2);
-  return [
-    'if [ "$run" = first ]; then',
-    "report before",
-    ...all.slice(0, half),
-    `turn 0 'write out-${name}/state.txt half'`,
-    "fi",
-    `interrupt '${interruption === "crash" ? "exit 4" : "sleep 600"}'`,
-    "report resumed",
-    ...all.slice(half),
-    "report after",
+  const [begin, end] = [
+    ["report before", ...all.slice(0, half)],
+    [...all.slice(half), "report after"],
   ];
+  const save = `turn 0 'write ${checkpoint}/state.txt ${name}'`;
+  const stop =
+    interruption === "none" ? [] : [`interrupt '${interruption === "requeue" ? "sleep 600" : "exit 4"}'`];
+  if (interruption === "retry" || interruption === "rerun")
+    return [...stop, ...begin, save, "report resumed", ...end];
+  if (!job.savesInTime) return [...begin, ...stop, save, "report resumed", ...end];
+  return ['if [ "$run" = first ]; then', ...begin, save, "fi", ...stop, "report resumed", ...end];
 }
 
 /** Both versions have one length, and are usually of one second. */

@@ -7,6 +7,7 @@ import { followAdvice } from "./next-step.ts";
 import { StoryRun } from "./story-run.ts";
 import { StorySite } from "./story-site.ts";
 import { composeStory, listJobs, type Story } from "./story.ts";
+import { isAmbiguous, leaveUndisturbed, varyStory } from "./variations.ts";
 
 /** docs/internals/testing.md describes these. */
 const { STORIES_SEEDS, STORIES_RESULTS } = process.env;
@@ -22,7 +23,9 @@ interface Verdict {
 
 /** Runs the stories of the seeds on one mesh, several at a time. Each seed is a test. */
 export function describeStories(usual: string, hasContainers: boolean): void {
-  const stories = chooseSeeds("STORIES_SEEDS", usual).map((seed) => composeStory(seed, hasContainers));
+  const stories = chooseSeeds("STORIES_SEEDS", usual).map((seed) =>
+    varyStory(composeStory(seed, hasContainers)),
+  );
   const refused: number[] = [];
   let site: StorySite;
   beforeAll(async () => {
@@ -31,14 +34,14 @@ export function describeStories(usual: string, hasContainers: boolean): void {
   });
   afterAll(() => site?.remove());
 
-  describe.concurrent("a story ends as on a shared disk", () => {
+  describe.concurrent("a story ends as its undisturbed run", () => {
     for (const story of stories)
       it(`seed ${story.seed}`, async () => {
         const { kind, detail } = await checkStory(site, story, REFUSALS_MAX);
         if (STORIES_RESULTS !== undefined)
           appendFileSync(STORIES_RESULTS, `${story.seed}\t${kind}\t${detail.split("\n")[0]}\n`);
-        if (kind === "refused") refused.push(story.seed);
-        else if (kind !== "agrees")
+        if (kind === "refused" && !isAmbiguous(story)) refused.push(story.seed);
+        if (kind !== "refused" && kind !== "agrees")
           expect.fail(
             `${kind}: ${detail}\nSTORIES_SEEDS=${story.seed} runs this story again: ${JSON.stringify(story)}`,
           );
@@ -46,16 +49,17 @@ export function describeStories(usual: string, hasContainers: boolean): void {
   });
 
   if (STORIES_SEEDS === undefined || stories.length >= SAMPLE_MIN)
-    it("at most one story in ten is refused", () => {
+    it("at most one story in ten is refused without being ambiguous", () => {
       expect(refused.length, `seeds ${refused.join(", ")}`).toBeLessThanOrEqual(stories.length / 10);
     });
 }
 
 /** A job that fails only without the disk counts as refused too, if its user is told a next step that works. */
 async function checkStory(site: StorySite, story: Story, refusalsLeft: number): Promise<Verdict> {
+  const run = new StoryRun(site, story, "by default");
   const [onDisk, byDefault] = await Promise.all([
-    new StoryRun(site, story, "on the shared disk").play(),
-    new StoryRun(site, story, "by default").play(),
+    new StoryRun(site, leaveUndisturbed(story), "on the shared disk").play(),
+    run.play(),
   ]);
   for (const job of listJobs(story)) {
     const [disk, outcome] = [onDisk.get(job.name), byDefault.get(job.name)];
@@ -76,7 +80,7 @@ async function checkStory(site: StorySite, story: Story, refusalsLeft: number): 
     const detail = `job ${job.name}, folder ${story.folder}: ${difference.lines.join("\n")}\n${transcript}`;
     const isRefusal =
       difference.kind === "ending" && !outcome.ending.startsWith("succeeded") && refusalsLeft > 0;
-    const next = isRefusal ? followAdvice(story, job.name, outcome.message) : undefined;
+    const next = isRefusal ? followAdvice(story, job.name, outcome.message, run.ids) : undefined;
     if (next === undefined) return { kind: difference.kind, detail };
     const again = await checkStory(site, next, refusalsLeft - 1);
     return ["agrees", "refused"].includes(again.kind)

@@ -61,6 +61,11 @@ export class StoryRun {
     this.#control = join(site.disk, `${name}-control`);
   }
 
+  /** The numbers of the jobs that were submitted, by name. */
+  get ids(): ReadonlyMap<string, number> {
+    return this.#ids;
+  }
+
   /** Returns the outcomes by the jobs' names. A refusal ends the story. */
   async play(): Promise<ReadonlyMap<string, JobOutcome>> {
     try {

@@ -67,9 +67,17 @@ export interface StoryJob {
   readonly sendsData: boolean;
   /** All tasks of an array or a map write a file of one name. */
   readonly hasOneOutput: boolean;
+  /** Each task of an array appends a row to a table. It may then give that its own number, as a map would. */
+  readonly table: "none" | "one name" | "numbered";
   readonly turns: readonly Turn[];
-  /** A crash or a requeue comes halfway, after a checkpoint. The others follow a failure before any work. */
+  /** A crash or a requeue comes halfway. The others follow a failure before any work. */
   readonly interruption: "none" | "crash" | "requeue" | "retry" | "rerun";
+  /** The directory into which it saves halfway. */
+  readonly checkpoint: string | null;
+  /** It saves before that crash or requeue. Otherwise it starts over. */
+  readonly savesInTime: boolean;
+  /** Its user submits it as a rerun of that job, with another command. */
+  readonly rerunOf: string | null;
   /** The second node has `HELD_FILE` open while the first changes it. */
   readonly heldFile: "none" | "rewritten" | "replaced" | "closed first";
   readonly exitCode: number;
@@ -115,6 +123,13 @@ export function composeStory(seed: number, hasContainers: boolean): Story {
 
 export function listJobs({ steps }: Story): readonly StoryJob[] {
   return steps.flatMap((step) => (step.kind === "submit" ? step.job : []));
+}
+
+export function changeJobs(story: Story, change: (job: StoryJob) => StoryJob): Story {
+  const steps = story.steps.map((step) =>
+    step.kind === "submit" ? { ...step, job: change(step.job) } : step,
+  );
+  return { ...story, steps };
 }
 
 /**
@@ -200,11 +215,15 @@ class Composer {
       inContainer: random.chance(0.15) && this.#hasContainers && command === "run" && !onlyRun,
       sendsData: command === "run" && random.chance(0.12),
       hasOneOutput: random.chance(0.5),
+      table: "none",
       turns: Array.from({ length: shape === "array" ? 0 : 2 + random.below(5) }, () => ({
         rank: shape === "gang" ? random.below(2) : 0,
         line: this.#composeLine(name),
       })),
       interruption,
+      checkpoint: interruption === "crash" || interruption === "requeue" ? `out-${name}` : null,
+      savesInTime: true,
+      rerunOf: null,
       heldFile: holds ? (random.chance(0.92) ? "rewritten" : "replaced") : "none",
       exitCode: shape !== "array" && interruption === "none" && random.chance(0.12) ? 3 : 0,
       lingers: false,

@@ -12,6 +12,9 @@ export interface Submission {
 
 /** The command as its user types it. No option says where the job runs. */
 export function writeSubmit({ job, control, ids, options }: Submission): readonly string[] {
+  const after = job.dependencies.flatMap((one) => writeDependency(one, ids));
+  if (job.rerunOf !== null)
+    return ["job", "rerun", `${ids.get(job.rerunOf)}`, ...after, "--", "sh", `${job.name}.sh`, "data"];
   const common = [
     ...options,
     ...(job.setup === null ? [] : ["--setup", writeSetup(job.setup, control)]),
@@ -20,7 +23,6 @@ export function writeSubmit({ job, control, ids, options }: Submission): readonl
   if (job.command === "sbatch") return writeSbatch(job, ids, common);
   if (job.command === "run") return writeRun(job, control, ids, common);
   const items = ["--lines", "../items.txt", "--batch", "1"];
-  const after = job.dependencies.flatMap((one) => writeDependency(one, ids));
   return [
     "map",
     "-d",
@@ -55,7 +57,7 @@ function writeRun(
   ids: Submission["ids"],
   options: readonly string[],
 ): readonly string[] {
-  const { name, interruption } = job;
+  const { name, interruption, checkpoint } = job;
   const mount = `inputDirectories=${JSON.stringify([{ id: "CONTROL", path: control }])}`;
   return [
     "run",
@@ -66,7 +68,7 @@ function writeRun(
     ...job.dependencies.flatMap((one) => writeDependency(one, ids)),
     ...(job.setup === "variable" ? ["--env", `SPLIT=${name}`] : []),
     ...(job.inContainer ? ["--image", "small", "--set", mount] : []),
-    ...(interruption === "crash" || interruption === "requeue" ? ["--checkpoint", `out-${name}`] : []),
+    ...(checkpoint === null ? [] : ["--checkpoint", checkpoint]),
     ...(interruption === "crash" || interruption === "retry" ? ["--retries", "1"] : []),
     ...options,
     "--",
