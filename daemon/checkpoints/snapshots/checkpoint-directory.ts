@@ -485,7 +485,9 @@ export class CheckpointDirectory {
       const skippedPath =
         this.#beside?.nameSkipped([...this.#pin.tooLarge, ...this.#pin.files.skipped]) ?? "";
       const [{ isSaving, keepsSave }, saveNamesJson] = [this.#pin, JSON.stringify(this.#watch.names)];
-      const isPreparation = this.#beside !== null && capture.isPreparation === true;
+      // The first node speaks for the copy, because the others have none if it serves them its folder.
+      const isPreparation =
+        (this.#beside !== null || this.#options.node > 0) && capture.isPreparation === true;
       const paths = { grownPath, unreadablePath, skippedPath, ownPaths: this.#listOwnPaths() };
       return { ...capture, ...paths, isPreparation, isSaving, keepsSave, saveNamesJson };
     } catch (error) {
