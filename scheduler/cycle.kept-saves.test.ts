@@ -26,8 +26,8 @@ function contest(spec: Partial<JobSpec>, way: string, waiting: Partial<JobSpec> 
 
 describe.each(["mark", "notice"])("a job that declares its saves by %s", (way) => {
   it.each([
-    ["in place", { workingDirectory: "/home/ada/run" }],
-    ["in the folder that its command enters", entering("/home/ada/run")],
+    ["in place", { workingDirectory: "/nfs/run" }],
+    ["in the folder that its command enters", entering("/nfs/run")],
     ["on a volume", { workingDirectory: VOLUME }],
     [
       "on a copy, with its directory on a volume",

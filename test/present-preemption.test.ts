@@ -56,7 +56,7 @@ it("the timeline says why an attempt was moved, also after its job has ended", (
 });
 
 it.each([
-  ["in place", { workingDirectory: "/home/ada" }, 0],
+  ["in place", { workingDirectory: "/nfs/run" }, 0],
   ["in a folder of its own", {}, 10],
 ])(
   "a job that marks %s, without a checkpoint directory, shows what a preemption has cost",

@@ -65,7 +65,7 @@ export interface CheckpointRecord {
    * Empty for a shared directory, which is not copied.
    */
   readonly parts: readonly Code[];
-  /** The partial copy: the same without the files beside the directory, if no other node had room for those. It counts as no copy of `parts`. */
+  /** The partial copy: the same without the files beside the directory, if no other node had space for those. It counts as no copy of `parts`. */
   readonly directoryParts?: readonly Code[];
   /** It is the partial copy of the job that this one resumes. Only the state sets it. */
   readonly isPartial?: true;

@@ -72,10 +72,10 @@ export class MappedPages {
     const offset = readOffset(request);
     const end = offset + readHead(request).readUInt32BE(LENGTH_AT);
     const written = splitPages(offset, Buffer.concat(request).subarray(WRITTEN_AT));
-    const isJudged =
+    const isCompared =
       this.#enter(file) !== undefined &&
       written.keys().some((at) => this.#recall(mappable, at) !== undefined);
-    const judge = (reply: Buffer): void => {
+    const compare = (reply: Buffer): void => {
       for (const [at, present] of splitPages(offset, readData(reply))) {
         const [known, page] = [this.#recall(mappable, at), written.get(at)];
         if (page === undefined || known === undefined || known === crc32(present)) continue;
@@ -88,8 +88,10 @@ export class MappedPages {
         this.#remember(mappable, at, written.get(at));
       return reply;
     };
-    const judged = isJudged ? ask([buildRead(request, file, offset, end - offset)]).then(judge) : undefined;
-    const replied = Promise.all([ask(request).then(remember), judged]).then(([reply]) => reply);
+    const compared = isCompared
+      ? ask([buildRead(request, file, offset, end - offset)]).then(compare)
+      : undefined;
+    const replied = Promise.all([ask(request).then(remember), compared]).then(([reply]) => reply);
     mappable.lastWrite = replied;
     answer(replied);
   }
