@@ -14,7 +14,7 @@ const MACHINES = {
   "with only BusyBox": ["/bin/busybox", false],
 } as const;
 
-export type Machine = keyof typeof MACHINES;
+type Machine = keyof typeof MACHINES;
 export const ALL_MACHINES = Object.keys(MACHINES) as readonly Machine[];
 
 const PROGRAMS = ["cat", "env", "grep", "head", "tee", "yes", "sleep", "xargs", "kill"];

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { FRAMEWORK_LAUNCHERS, PythonScript, TensorFlow, Toolkit } from "../model/job/toolkit.ts";
 import { launchInput, type Scenario } from "./testing/launch-scenario.ts";
 import { launchPart, type TaskLaunch } from "./launch.ts";
-import { inBash } from "./shell.ts";
+import { inBash, userLine } from "./shell.ts";
 
 const script: PythonScript = { interpreter: "python3", path: "/code/train.py", arguments: "--lr $LR" };
 const tensorFlow: TensorFlow = {
@@ -28,6 +28,12 @@ const lineOf = ({ argv }: TaskLaunch): string | undefined => argv.at(-1);
 const configOf = ({ environment }: TaskLaunch): unknown => JSON.parse(environment["TF_CONFIG"] ?? "");
 
 describe("a TensorFlow job", () => {
+  it("gives bash the program together with the arguments of its role", () => {
+    const spec = { commandShell: "bash" } as const;
+    const [, [worker] = []] = tasksOf({ toolkit: tensorFlow, nodes: 3, spec });
+    expect(worker?.argv.at(-1)).toBe(userLine(spec, "'python3' '/code/train.py' --worker"));
+  });
+
   it("forms one cluster also if it is a plain command on each node", () => {
     const toolkit = { kind: "everyNode", commandLine: "python train.py", processesPerNode: null } as const;
     const worker = [expect.stringMatching(/:2222$/), expect.stringMatching(/:2222$/)];
