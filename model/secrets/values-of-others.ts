@@ -3,6 +3,7 @@ import { maskAssignments, maskUnparsed, maskValue } from "../command-line/assign
 import { defined, given } from "../defined.ts";
 import { publicName, publicSweepName } from "../job/default-name.ts";
 import type { JobSpec, NamedValue, SpecSummary } from "../job/job.ts";
+import { isDetachedShell } from "../job/preemption.ts";
 import type { Sweep } from "../job/sweep.ts";
 import type { Toolkit } from "../job/toolkit.ts";
 import { mayLookInto, type Principal } from "../users/principal.ts";
@@ -66,6 +67,8 @@ export function maskArguments(words: string): string {
 }
 
 function maskToolkit(toolkit: Toolkit, maskLine: (line: string) => string): Toolkit {
+  // The script of a shell has nothing that its user typed, and clients know a shell by it.
+  if (isDetachedShell({ toolkit })) return toolkit;
   if ("commandLine" in toolkit) return { ...toolkit, commandLine: maskLine(toolkit.commandLine) };
   if ("program" in toolkit)
     return {
