@@ -14,7 +14,12 @@ export type Layer = {
 };
 
 /** The part of `runtime/` that pure layers may import. All other layers may import all of it. */
-export const PURE_RUNTIME: readonly string[] = ["runtime/backoff", "runtime/byte-size", "runtime/errors"];
+export const PURE_RUNTIME: readonly string[] = [
+  "runtime/backoff",
+  "runtime/byte-size",
+  "runtime/errors",
+  "runtime/failure-reason",
+];
 
 const schedulerLayers: readonly Layer[] = [
   pure("model", []),

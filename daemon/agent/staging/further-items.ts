@@ -30,7 +30,7 @@ export async function refuseFurtherItems(
   const [first] = further;
   if (first === undefined) return READY;
   const files = further.length === 1 ? "1 more file that matches" : `${further.length} more files that match`;
-  const fetch = `gpumesh job files get ${source} ${shellWord(posix.dirname(first))} --to . --force`;
+  const fetch = `gpumesh job files get ${source} ${shellWord(posix.dirname(first))} --to ./ --force`;
   return {
     kind: "refused",
     reason: `the map's items are the files that you had at its submit, but the jobs before it left ${files} ${shellWord(over)}, such as ${first}. To process all, fetch them and submit the map again: ${fetch}. For your own files alone, submit it with --order-only`,

@@ -208,7 +208,7 @@ describe("a server", () => {
     expect(reruns.map(listServers)).toEqual(reruns.map(() => [server]));
   });
 
-  it("gives way to another server, or to the user's removal", async () => {
+  it("is replaced by another server, or removed by the user", async () => {
     const score = await mesh.ended({ after: [`ready:${await startServer()}`] });
     const other = await startServer();
     expect(listServers(await mesh.rerun(score, { after: [`ready:${other}`] }))).toEqual([other]);

@@ -123,18 +123,18 @@ it("a run that cuts its first save may go back to the save of the run before", (
 });
 
 it("a preparation starts anew until the checkpoint directory has a file, and then stays", () => {
-  const judge = (parts: readonly (readonly Operation[])[], count: number) => {
+  const check = (parts: readonly (readonly Operation[])[], count: number) => {
     const { run, after } = play([...parts, TRAINING]);
     const runs = [run, { ...run, found: [after(count)], entries: [] }];
     return findFault({ runs, marks: false, directory: "out", concerns: () => true })?.kind ?? "right";
   };
   const unpack = [write("data/1"), write("data/2")];
-  expect([0, 1, 2].map((count) => judge(unpack, count))).toEqual([
+  expect([0, 1, 2].map((count) => check(unpack, count))).toEqual([
     "right",
     "preparation kept",
     "preparation kept",
   ]);
-  expect([0, 2, 3].map((count) => judge([...unpack, write("out/cursor")], count))).toEqual([
+  expect([0, 2, 3].map((count) => check([...unpack, write("out/cursor")], count))).toEqual([
     "work lost",
     "preparation kept",
     "right",
