@@ -59,6 +59,12 @@ describe.for(ALL_MACHINES)("on a machine %s", (machine) => {
     expect(runLine(script, { machine })).toMatchObject({ status, stdout: "" });
   });
 
+  it("wait says that it passes over a stopped child, and its advice works", () => {
+    const stop = "sleep 20 & kill $!; wait $!";
+    expect(runLine(stop, { machine }).stderr).toContain("wait PID || exit");
+    expect(runLine(`${stop} || exit; echo on`, { machine })).toMatchObject({ status: 143, stdout: "" });
+  });
+
   it("wait lets the other children finish before it fails", () => {
     const script = `${CRASH} & pid=$!; { ${UNTIL_GONE}; sleep 0.1; : >done; } & wait || [ ! -e done ] || echo on`;
     expect(runLine(script, { machine }).stdout).toBe("on\n");

@@ -52,7 +52,8 @@ const defineWait = (passes: string): string => `wait() {
     case $_gpumesh_kind:$_gpumesh_state:$- in all:?*:*e* | named:*:*e*) ;; *) continue ;; esac;
     command wait "$_gpumesh_word" && _gpumesh_status=0 || _gpumesh_status=$?;
     case $- in *e*) ;; *) return "$_gpumesh_status" ;; esac;
-    case $_gpumesh_kind:$_gpumesh_state:$_gpumesh_status in ${passes}) ;;
+    case $_gpumesh_kind:$_gpumesh_state:$_gpumesh_status in *:0) ;;
+      ${passes}) echo "gpumesh: process $_gpumesh_pid was stopped, which is no failure; to make it one, write: wait PID || exit" >&2 ;;
       *) [ "$_gpumesh_first" != 0 ] || _gpumesh_first=$_gpumesh_status ;;
     esac;
   done;
