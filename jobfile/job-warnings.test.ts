@@ -37,6 +37,12 @@ it.each([
   expect(findWarning({ ...unused, ...cure })).toBeUndefined();
 });
 
+it("warns of a key that is too short to be hidden", () => {
+  expect(findWarning({ env: { MINIO_KEY: "madeup-pw-2027" } })).toMatch(/^MINIO_KEY .* other users/);
+  const env = { MINIO_KEY: "madeup-password-2027", API_KEY: "madeup-pw", RUN_KEY: "7", SORT_KEY: "accuracy" };
+  expect(findWarning({ env })).toBeUndefined();
+});
+
 it("counts a pool's defaults, and does not blame the user for them", () => {
   expect(findWarning({ onTimeLimit: "requeue", checkpoint: "out" }, { time: "1h" })).toBeUndefined();
   expect(findWarning({ requeue: false }, { spread: true, maxRetries: 2, onHang: "restart" })).toBeUndefined();

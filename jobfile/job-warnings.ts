@@ -1,7 +1,9 @@
+import { maskValue } from "../model/command-line/assignments.ts";
 import { hasSteps } from "../model/command-line/shell-syntax.ts";
 import { describeCommand, OPTIONAL_DIRECTORY } from "../model/job/describe-command.ts";
 import { isDetachedShell } from "../model/job/preemption.ts";
 import type { DefaultsLookup, JobDefaults } from "../model/pool/pool-rules.ts";
+import { looksLikeCredential } from "../model/secrets/credential-names.ts";
 import { durationSeconds } from "../model/text/duration.ts";
 import { patched } from "./merge-patch.ts";
 import { sizeOf } from "./implied.ts";
@@ -33,7 +35,21 @@ export function warnOfJob(job: JobFile, defaults: DefaultsLookup): readonly stri
     ...warnOfPreparation(job),
     ...unused.map(([property, why]) => `${property} has no effect ${why}`),
     ...warnOfVolumes(job.volumes),
+    ...warnOfShortKeys(job),
   ];
+}
+
+/** `MINIO_KEY` may hold a short password, and `MODEL_KEY` a model's name. */
+function warnOfShortKeys({ env = [] }: JobFile): readonly string[] {
+  return env
+    .filter(
+      ({ name, value }) =>
+        looksLikeCredential(name) && !looksLikeCredential(name, value) && maskValue(value) !== value,
+    )
+    .map(
+      ({ name }) =>
+        `${name} is too short to count as a credential, so other users can read it in the job's output and files: if it is one, keep it with gpumesh secret set`,
+    );
 }
 
 function warnOfCommand(job: JobFile): readonly string[] {
