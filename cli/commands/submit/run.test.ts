@@ -24,6 +24,15 @@ describe("the job of a command line", () => {
     expect(jobDocument({}, words)).toMatchObject({ name });
   });
 
+  it("needs a name as a singleton, if only a variable may tell its series from another", () => {
+    const set = ["singleton=true"];
+    for (const words of [["MODEL=a", "python", "t.py"], ["MODEL=a python t.py"]]) {
+      expect(() => jobDocument({ set }, words)).toThrow("--name");
+      expect(jobDocument({ set, name: "python" }, words)).toMatchObject({ singleton: true });
+    }
+    expect(jobDocument({ set }, ["python", "t.py", "lr=1"])).toMatchObject({ name: "python" });
+  });
+
   it("is a native job file with only what the options ask for", () => {
     expect(jobDocument({}, ["hostname"])).toEqual({
       name: "hostname",

@@ -189,7 +189,14 @@ export function jobDocument(typed: RunFlags, words: readonly string[]): Entries 
   const job = { name: programName(words), ...defined({ array: flags.array }), ...block };
   // With `--param`, the limit is the sweep's.
   const own = defined({ nodes: nodes?.count, maxFailures: flags.param ? undefined : maxFailures });
-  return overlayOptions(job, { ...flags, ...own });
+  const document = overlayOptions(job, { ...flags, ...own });
+  // `MODEL=a python train.py` and `MODEL=b python train.py` may be one series, or two.
+  const isUnnamed = flags.name === undefined && document["name"] === job.name;
+  if (isUnnamed && document["singleton"] === true && ASSIGNMENT.test(words[0]?.trimStart() ?? "")) {
+    const harm = `this singleton would continue all your jobs that are named ${job.name}, whatever their variables`;
+    throw new CliError(`${harm}: name its series with --name`, EXIT.usage);
+  }
+  return document;
 }
 
 function blockOf(flags: RunFlags, commandLine: string): LaunchOfLine {
