@@ -378,6 +378,36 @@ describe("tables", () => {
     expect(await bringStages(stages)).toBe(files);
   });
 
+  const rows = (text: string): string => `printf '${text}' >r.csv`;
+
+  it.each([
+    ["another order", String.raw`a\nb\nb\n`, String.raw`b\na\nb\n`],
+    ["no last newline", String.raw`a\nb`, String.raw`b\na`],
+    ["one last newline", String.raw`a\r\nb\r\n`, String.raw`b\r\na`],
+    ["rows across several reads", String.raw`%070000d\nb\n`, String.raw`b\n%070000d\n`],
+  ])("gives the newest of the versions that have the same rows, with %s", async (_, newest, older) => {
+    sh(`cd code; ${write("uploaded")}`);
+    await bringStages([[[rows(newest), `${rows(older)}; ${OLDER}`]]]);
+    expect(sh("ls code; cmp code/r.csv j10t0/r.csv")).toBe("r.csv\n");
+    expect(warn.mock.calls).toEqual([[expect.stringMatching(/r\.csv.*same rows.*job files get 12$/)]]);
+  });
+
+  it.each([
+    ["repeat other rows", String.raw`a\na\nb\n`, String.raw`a\nb\nb\n`],
+    ["differ only in pairs of rows", String.raw`a\na\n`, String.raw`b\nb\n`],
+    ["have the same bytes in other rows", String.raw`ab\nc\n`, String.raw`a\nbc\n`],
+    ["differ in a last row without a newline", String.raw`a\nb`, String.raw`a\nc`],
+  ])("numbers versions that %s", async (_, one, other) => {
+    await bringStages([[[rows(one), rows(other)]]]);
+    expect(sh("echo $(ls code)")).toBe("r.000000.csv r.000001.csv\n");
+  });
+
+  it("passes on the order of a job that has sorted a table", async () => {
+    await bringStages([[[rows(String.raw`b\na\n`)]], [[`${rows(String.raw`a\nb\n`)}; ${OLDER}`]]]);
+    expect(sh("cat code/r.csv")).toBe("a\nb\n");
+    expect(warn).not.toHaveBeenCalled();
+  });
+
   it("takes no upload for a version, although a task has changed its mode", async () => {
     const touched = String.raw`${write("a")}; ${OLDER}; printf '=r.csv\t2 5\0' >${TREE_CHANGES_NAME}`;
     expect(await bringStages([[[touched, write("ab")]]])).toBe("r.csv:ab");

@@ -1,5 +1,5 @@
 // Makes one tree of the files that several jobs have left. All of it is in a folder that only the daemon can enter.
-import type { PathLike } from "node:fs";
+import { createReadStream, type PathLike } from "node:fs";
 import { lchown, mkdir, open, readFile, rename, unlink } from "node:fs/promises";
 import type { JobInput } from "../../../model/job/inputs.ts";
 import { pathOnDisk } from "../../../transfer/manifest.ts";
@@ -34,7 +34,12 @@ export class MergedInputs {
   readonly #fetched = new Set<Version>();
 
   constructor(reader: ReaderFiles) {
-    this.tree = new InputTree({ ...reader, isEqual, discard: (version) => this.#discard(version) });
+    this.tree = new InputTree({
+      ...reader,
+      isEqual,
+      read: ({ onDisk }) => createReadStream(onDisk),
+      discard: (version) => this.#discard(version),
+    });
   }
 
   /** Takes all nodes of one task or job of the present input. */

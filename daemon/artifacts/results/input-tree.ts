@@ -9,6 +9,7 @@ import { parseUploads, type Upload } from "../../../model/job/upload-list.ts";
 import { checkPath, parentPath, shownPath, storedPath } from "../../../transfer/manifest.ts";
 import { isNamedAsSave } from "../../../transfer/save-names.ts";
 import { BYTECODE, chooseAmongNodes, ConflictingInputs, withLabel } from "./choose-among-nodes.ts";
+import { digestRows } from "./digest-rows.ts";
 import { formatNumbers, replayTable, type TableWrite } from "./table-versions.ts";
 import { isSameUpload } from "./uploaded-files.ts";
 
@@ -39,6 +40,7 @@ export interface ReaderFiles {
 
 interface Options<File> extends ReaderFiles {
   readonly isEqual: (one: File, other: File) => Promise<boolean>;
+  readonly read: (file: File) => AsyncIterable<Buffer>;
   /** Called as soon as another task's version has replaced this one. */
   readonly discard?: (file: File) => Promise<void>;
 }
@@ -77,6 +79,7 @@ export class InputTree<File extends InputFile> {
   readonly #files = new Map<string, TableWrite<File>>();
   /** These wait for `end`, because an earlier input may have another version. */
   readonly #tables = new Map<string, TableWrite<File>[]>();
+  readonly #rowDigests = new Map<File, Promise<bigint>>();
   /** The user's edits that a job has overwritten. */
   readonly #overwritten = new Set<string>();
   /** Each input from the present one on is of one node, and had all files before it. */
@@ -157,12 +160,18 @@ export class InputTree<File extends InputFile> {
       this.#tables.get(path)?.some(({ file, position }) => file !== undefined && position <= until) === true;
     const numbered: [TableWrite<File>, string][] = [];
     for (const [path, writes] of this.#tables) {
-      const { last, names } = await replayTable(path, writes, { isEqual: this.#options.isEqual, isTaken });
+      const { last, reordered, names } = await replayTable(path, writes, {
+        isEqual: this.#options.isEqual,
+        hasSameRows: (one, other) => this.#hasSameRows(one, other),
+        isTaken,
+      });
       const [one, other] = last;
       numbered.push(...names);
       if (one === undefined) continue;
       if (other === undefined) {
         this.#place(path, one);
+        if (reordered !== undefined)
+          this.warning ??= `the versions of ${shownPath(path)} have the same rows in different orders, and this job has only the newest; for another: gpumesh job files get ${reordered.part.job}`;
         continue;
       }
       this.removed.add(`f./${path}`).add(`l./${path}`);
@@ -277,6 +286,14 @@ export class InputTree<File extends InputFile> {
 
   #isNumberedTable(path: string): boolean {
     return this.#input?.numbersTables === true && isTable(path);
+  }
+
+  async #hasSameRows(one: File, other: File): Promise<boolean> {
+    // One of them may lack its last line end.
+    if (one.link !== "" || other.link !== "" || Math.abs(one.size - other.size) > "\r\n".length) return false;
+    const digest = (file: File) =>
+      this.#rowDigests.getOrInsertComputed(file, () => digestRows(this.#options.read(file)));
+    return (await digest(one)) === (await digest(other));
   }
 
   async #warnIfDifferent(path: string, one: File, other: File): Promise<void> {

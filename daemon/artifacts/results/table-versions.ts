@@ -1,4 +1,4 @@
-// The rows of a table add up. So if writers that did not see each other have left different versions, all of them arrive.
+// The rows of a table add up. So if writers that did not see each other have left different rows, all versions arrive.
 import { contains } from "../../../model/index-set.ts";
 import type { JobInput } from "../../../model/job/inputs.ts";
 import { withLabel } from "./choose-among-nodes.ts";
@@ -18,21 +18,24 @@ export interface TableWrite<File> {
 export interface TableVersions<File> {
   /** The one version that keeps the path, or several that have lost it, or none. */
   readonly last: readonly TableWrite<File>[];
+  /** A version that is left out, with the rows of that one in another order. */
+  readonly reordered: TableWrite<File> | undefined;
   /** The names of those several, and of the versions that an earlier job has got under a number. */
   readonly names: ReadonlyMap<TableWrite<File>, string>;
 }
 
 interface Options<File> {
   readonly isEqual: (one: File, other: File) => Promise<boolean>;
+  readonly hasSameRows: (one: File, other: File) => Promise<boolean>;
   /** Whether an input up to that position has a file of its own at the path. */
   readonly isTaken: (path: string, position: number) => boolean;
 }
 
 /** Replays the writes in the order of their inputs. A write replaces the version that its job had at the path. */
-export async function replayTable<File>(
+export async function replayTable<File extends { readonly changedAtMs: number }>(
   path: string,
   writes: readonly TableWrite<File>[],
-  { isEqual, isTaken }: Options<File>,
+  { isEqual, hasSameRows, isTaken }: Options<File>,
 ): Promise<TableVersions<File>> {
   type Write = TableWrite<File>;
   const names = new Map<Write, string>();
@@ -52,14 +55,22 @@ export async function replayTable<File>(
   };
 
   /** The versions that a job gets after these writes. */
-  const receive = async (seen: readonly Write[]): Promise<readonly Write[]> => {
+  const receive = async (seen: readonly Write[]): Promise<Omit<TableVersions<File>, "names">> => {
     const replaced = new Set([...new Set(seen.map((write) => had.get(write)))].flat());
     const live = seen.filter((write) => !replaced.has(write));
     const deletedAt = live.findLast(({ file }) => file === undefined)?.position ?? 0;
     const files = live.filter(({ file, position }) => file !== undefined && position >= deletedAt);
-    for (const other of files.slice(0, -1))
-      if (!(await isSame(other, files.at(-1) as Write))) return (number(files), files);
-    return files.slice(-1);
+    const timeOf = ({ file }: Write): number => (file as File).changedAtMs;
+    const last = files.toSorted((a, b) => a.position - b.position || timeOf(a) - timeOf(b)).slice(-1);
+    const newest = last[0] as Write;
+    let reordered: Write | undefined;
+    for (const other of files) {
+      if (other === newest || (await isSame(other, newest))) continue;
+      if (!(await hasSameRows(other.file as File, newest.file as File)))
+        return (number(files), { last: files, reordered: undefined });
+      reordered ??= other;
+    }
+    return { last, reordered };
   };
 
   const stages: Stage<Write>[] = [];
@@ -68,7 +79,7 @@ export async function replayTable<File>(
     const changes: Write[] = [];
     for (const alike of Map.groupBy(ofInput, ({ input, part }) => input.gotByTask && part.index).values()) {
       const seen = listSeen(stages, alike[0] as Write);
-      const [version, rival] = await receive(seen);
+      const [version, rival] = (await receive(seen)).last;
       for (const write of alike)
         if (version === undefined || rival !== undefined || !(await isSame(version, write))) {
           had.set(write, seen);
@@ -77,7 +88,7 @@ export async function replayTable<File>(
     }
     stages.push({ position, all: changes, byIndex: Map.groupBy(changes, ({ part }) => part.index) });
   }
-  return { last: await receive(stages.flatMap(({ all }) => all)), names };
+  return { ...(await receive(stages.flatMap(({ all }) => all))), names };
 }
 
 /** The writes of one input. */

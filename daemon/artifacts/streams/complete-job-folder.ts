@@ -48,6 +48,7 @@ interface JobFolder<File> {
   /** Null if no node has the part. */
   readonly listPart: (part: InputPart) => Promise<ListedPart<File> | null>;
   readonly isEqual: (one: File, other: File) => Promise<boolean>;
+  readonly read: (file: File) => AsyncIterable<Buffer>;
 }
 
 /** The inherited files that the job has neither replaced nor removed, also outside the folder, where its links may lead. */
@@ -113,10 +114,11 @@ function createTree<File extends InputFile>({
   uploads = new Map(),
   inherited,
   isEqual,
+  read,
 }: JobFolder<File>): InputTree<File> {
   const sentApart = inherited?.sentApart.map(storedPath) ?? [];
   const isSentApart = (path: string): boolean => sentApart.some((one) => isWithin(path, one));
-  const tree = new InputTree({ uploads, isSentApart, items: undefined, isEqual });
+  const tree = new InputTree({ uploads, isSentApart, items: undefined, isEqual, read });
   // The job has had its warning. Another one would read all trials' models to compare them.
   tree.warning = "";
   return tree;

@@ -187,6 +187,13 @@ describe("a named folder", () => {
     expect(files).toEqual({ "r.000000.csv": "a", "r.000001.csv": "b", "train.pt": "t", "val.pt": "v" });
   });
 
+  it("has one version of a table whose rows the tasks have shuffled", async () => {
+    const tasks = [{ "data/r.csv": "a\nb\n" }, { "data/r.csv": "b\na\n" }];
+    const parts = [1, 2].map((job, index) => ({ ...partOf(job), index }));
+    const inputs = [{ job: jobId(9), parts, numbersTables: true as const }];
+    expect((await copyFolder("data", {}, tasks, { inputs })).files).toEqual({ "r.csv": "b\na\n" });
+  });
+
   it("gains no upload, and names those that the job has left unchanged there", async () => {
     const uploads = ["data/.env", "data/toy.pt", "data/changed", "data/deleted", "train.py"];
     const own = { "data/changed": "2", ".gpumesh-tree": "f./data/deleted\0" };

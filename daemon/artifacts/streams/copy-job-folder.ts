@@ -175,6 +175,7 @@ async function addInherited(
     inherited,
     listPart: (part) => listInput(part, openInput(part)),
     isEqual: (one, other) => isEqual(one.version, other.version),
+    read: ({ version }) => new ReadAhead([version]).read(version),
   });
   if (completion.kind === "lacking") return completion;
   for (const [path, { version }] of completion.files) versions.set(CODE + path, [version]);
