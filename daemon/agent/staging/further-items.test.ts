@@ -30,7 +30,7 @@ function nodeOf(over: string | undefined, names: readonly string[]) {
   const items = { content: { id: "items", bytes: stored.length }, count: names.length, batch: 1, over };
 
   /** Prepares a task whose chain brings these files. */
-  function prepare(brought: readonly string[], index = 0) {
+  function prepare(brought: readonly string[], index = 0, more = {}) {
     const dir = temporaryFolder();
     const storage: JobStorage = {
       ...fullStorage,
@@ -49,6 +49,7 @@ function nodeOf(over: string | undefined, names: readonly string[]) {
       workingDirectory: null,
       code: {},
       follows: [{ job: 1 }],
+      ...more,
     };
     const entry = { job: 3 + index, spec, attempt: { inputs: [{ job: 1, isInherited: true }] } };
     const hook = inputsOf({ storage }, { handle: { id: "3.1", dir }, setup: {} } as never);
@@ -82,10 +83,17 @@ it("each task fails if the chain brings further items, and its node reads the li
   const { prepare, counts } = nodeOf("shards/*.txt", SHARDS);
   const brought = [...SHARDS, "shards/3.txt", "shards/4.txt"];
   const reason = expect.stringMatching(
-    /2 more files .* such as shards\/3\.txt.*gpumesh job files get 1.*--order-only/,
+    /2 more files .* such as shards\/3\.txt.*gpumesh job files get 1.*--order-only --inputs-from 1/,
   );
   expect(await prepare(brought)).toEqual({ kind: "refused", isFinal: true, reason });
   const { reads } = counts;
   expect(await prepare(brought, 1)).toEqual({ kind: "refused", isFinal: true, reason });
   expect(counts.reads).toBe(reads);
+});
+
+it("a map with --order-only keeps to its own items among the files of --inputs-from", async () => {
+  const { prepare } = nodeOf("shards/*.txt", SHARDS);
+  const brought = ["model.pt", "shards/3.txt"];
+  expect(await prepare(brought, 0, { inputsFrom: [1] })).toHaveProperty("kind", "refused");
+  expect(await prepare(brought, 0, { inputsFrom: [1], orderOnly: true })).toEqual({ kind: "prepared" });
 });

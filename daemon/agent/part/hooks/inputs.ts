@@ -36,7 +36,7 @@ export function inputsOf({ storage }: Pick<PartContext, "storage">, plan: PartPl
       if (chainCut !== undefined && !existsSync(done)) await warn(describeChainCut(chainCut));
       if (inputs === undefined || existsSync(done) || isCodeLinked(entry, handle.dir)) return READY;
       if (!getsFiles(entry)) return readyUnless(IN_PLACE);
-      const { data = [], items, member, follows } = entry.spec;
+      const { data = [], items, member, follows, orderOnly } = entry.spec;
       const ownItems = new Map<string, Upload>();
       const batch = items && member && { items, index: member.index, onBytes: () => undefined };
       if (batch !== undefined) {
@@ -78,7 +78,7 @@ export function inputsOf({ storage }: Pick<PartContext, "storage">, plan: PartPl
         if (reason !== null) return { kind: "refused", reason, isFinal: true };
       }
       const source = inputs.at(-1)?.job;
-      if (batch !== undefined && source !== undefined) {
+      if (batch !== undefined && source !== undefined && !orderOnly) {
         const checked = await refuseFurtherItems(storage, batch, { folder, user, source }, signal);
         if (checked.kind === "refused") return checked;
       }
