@@ -70,6 +70,8 @@ export interface WantedCopy {
 export interface JobStorage {
   /** Puts a copy of the job's uploaded code on this node. Safe to repeat. */
   readonly bringCode: (wanted: WantedCode, signal: AbortSignal) => Promise<Readiness>;
+  /** A file of that code as it was uploaded. The code must be a tree. */
+  readonly readUpload: (code: Code, path: string) => AsyncIterable<Buffer>;
   /** Lays the results of other jobs over that copy. Safe to repeat. */
   readonly bringInput: (wanted: WantedInput, signal: AbortSignal) => Promise<Readiness>;
   /** Lays the files of a map's batch over that copy, and writes its list. Safe to repeat. */

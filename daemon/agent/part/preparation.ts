@@ -100,7 +100,7 @@ export class Preparation {
       joinAttemptFolder(context, plan),
       fetching(inputsOf(context, plan)),
       placeProjectData(plan),
-      trackTree(plan),
+      trackTree(context, plan),
       together(checkpoint, linkCompileCache(plan)),
     );
     this.#steps = inTurn(

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { createReadStream, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { status } from "@grpc/grpc-js";
@@ -19,6 +19,7 @@ import type { AssignedEntry } from "../ledger.ts";
 import { cleanUp } from "../part/hooks/clean-up.ts";
 import { trackRestored, trackTree } from "../part/hooks/tree-changes.ts";
 import type { PartPlan } from "../part/part-plan.ts";
+import { fullStorage } from "../testing/job-storage.fixture.ts";
 import { bringInput } from "./bring-input.ts";
 
 let root: string;
@@ -183,8 +184,12 @@ async function resumeJob(
   expect(await bringAll(...inputs)).toEqual({ kind: "prepared" });
   sh("touch code.unpacked");
   const plan = { handle: { dir: root }, setup: {}, jobLaunch: { kind: "refused" } } as PartPlan;
-  const entry = { spec: { code: {} }, attempt: { from: {}, parts: [{}] } } as unknown as AssignedEntry;
-  const hook = trackTree(plan);
+  const entry = {
+    spec: { code: { tree: true } },
+    attempt: { from: {}, parts: [{}] },
+  } as unknown as AssignedEntry;
+  const readUpload = (_: unknown, path: string) => createReadStream(join(root, "project", path));
+  const hook = trackTree({ storage: { ...fullStorage, readUpload }, log: (text) => expect.fail(text) }, plan);
   await hook.begin(entry, new AbortController().signal);
   sh(`until touch clock; [ clock -nt code.unpacked ]; do :; done; cd code; ${restore}`);
   await trackRestored(plan).begin(entry, new AbortController().signal);
@@ -502,6 +507,22 @@ describe("a file that the user has changed too", () => {
   ])("is the user's who has %s", async (_, user, scripts, files) => {
     expect(await bringAfter(user, scripts)).toBe(files);
     expect(warn.mock.calls).toEqual([[expect.stringContaining("This job has your version")]]);
+  });
+
+  it.each([
+    ["wrote back its upload", "echo lr1 >'é config'", "lr2"],
+    ["wrote it back without the last newline", "printf lr1 >'é config'", "lr2"],
+    ["only touched it", "touch 'é config'", "lr2"],
+    ["wrote other bytes of that size", "echo lr3 >'é config'", "lr3"],
+    ["put a digit in place of the last newline", "printf lr10 >'é config'", "lr10"],
+  ])("after a job that later %s", async (_, script, kept) => {
+    sh(`mkdir project; cd project; ${at(50, "lr1", "'é config'")}`);
+    await runJob("j1", script);
+    sh(`cd project; ${at(120, "lr2", "'é config'")}`);
+    await runJob("j2", "true", inherit(1, EDITED));
+    expect(sh("cat j2.whole/*config").trim()).toBe(kept);
+    const warning = kept === "lr2" ? /back unchanged.*has your version$/ : /that job's version/;
+    expect(warn.mock.calls).toEqual([[expect.stringMatching(warning)]]);
   });
 
   it("is the user's for a job that was submitted before the later write won", async () => {

@@ -1,3 +1,4 @@
+import { Readable } from "node:stream";
 import type { JobStorage } from "../part/job-storage.ts";
 import { READY } from "../part/hooks/hook.ts";
 import { noVolumes } from "./no-volumes.fixture.ts";
@@ -5,6 +6,7 @@ import { noVolumes } from "./no-volumes.fixture.ts";
 /** Has everything that a job asks for. */
 export const fullStorage: JobStorage = {
   bringCode: async () => READY,
+  readUpload: () => Readable.from([]),
   bringInput: async () => READY,
   listBatch: async () => READY,
   findFurtherItems: async () => [],

@@ -21,7 +21,10 @@ export const LOCKED_CONTENTS = "*";
 
 /** Prints each entry of the working directory after the letter of its type, sorted. */
 export const LIST_TREE = String.raw`find . -printf '%y%p\0' | sort -z`;
-/** Among a job's results: the entries that it has removed, as `LIST_TREE` prints them, its empty folders after a `+`, and `LIST_TOUCHED_UPLOADS`. */
+/**
+ * Among a job's results: the entries that it has removed, as `LIST_TREE` prints them, its empty folders after a `+`,
+ * `LIST_TOUCHED_UPLOADS`, and the uploads that it has written back unchanged after a `~`.
+ */
 export const TREE_CHANGES_NAME = ".gpumesh-tree";
 
 /** Users do not see that list, the journal of `run --in`, or the mark of a reboot. */

@@ -49,6 +49,8 @@ interface Written<File> extends TableWrite<File> {
   readonly file: File;
   /** It has the size and the time of its job's upload. */
   readonly isUpload: boolean;
+  /** It has the bytes of that upload, and a later time. */
+  readonly isWrittenBack: boolean;
 }
 
 /** The entries that a job has removed, as `LIST_TREE` prints them, and its empty folders after a `+`. */
@@ -198,9 +200,15 @@ export class InputTree<File extends InputFile> {
     }
     this.hasChanges ||= files.length > 0;
     const isPassedOver = testForPassedOver(input);
+    const writtenBack = new Set(list.split("\0").filter((record) => record.startsWith("~")));
     const versions = files
       .filter(({ path }) => !isPassedOver(path))
-      .map((file) => ({ ...writer, file, isUpload: isSameUpload(earlier.get(file.path), file) }));
+      .map((file) => ({
+        ...writer,
+        file,
+        isUpload: isSameUpload(earlier.get(file.path), file),
+        isWrittenBack: writtenBack.has(`~./${file.path}`),
+      }));
     for (const version of versions) {
       const { path } = version.file;
       if (this.#isEdited(input, path, earlier.get(path))) this.#edited.getOrInsert(path, []).push(version);
@@ -227,7 +235,7 @@ export class InputTree<File extends InputFile> {
       const own = this.#options.uploads.get(path);
       const isJobs = this.#isJobLater(input, path, versions);
       const other = (isJobs ? versions : writes).find(({ file }) => !isSameUpload(file, own));
-      if (other !== undefined) this.#warnOfEdit(other.part, path, isJobs);
+      if (other !== undefined) this.#warnOfEdit(other, path, isJobs);
       if (!isJobs) {
         usersPaths.set(path, writes.map(toDeletion));
         continue;
@@ -250,12 +258,15 @@ export class InputTree<File extends InputFile> {
     const fetched = versions.filter(({ file }) => isSameUpload(file, own)).length;
     if (fetched > 0 && (fetched === versions.length || isTable(path))) return true;
     const editedAt = Math.min(editedUntil, fetched > 0 ? Infinity : findEditTime(input, own));
-    return versions.some(({ file }) => file.changedAtMs > editedAt);
+    return versions.some(({ file, isWrittenBack }) => !isWrittenBack && file.changedAtMs > editedAt);
   }
 
-  #warnOfEdit({ job }: InputPart, path: string, isJobs: boolean): void {
+  #warnOfEdit(write: TableWrite<File> | Written<File>, path: string, isJobs: boolean): void {
+    const { job } = write.part;
     const { uploads, items } = this.#options;
     if (this.#settled.has(path) || BYTECODE.test(path) || (items && !uploads.has(path))) return;
+    if (!isJobs && "isWrittenBack" in write && write.isWrittenBack)
+      this.warning ??= `job ${job} wrote ${shownPath(path)} back unchanged, and you changed it after its submit. This job has your version`;
     const outcome = isJobs
       ? "This job has that job's version, which is the later one; to give it yours, touch the file and submit again"
       : `This job has your version; for the other: gpumesh job files get ${job}`;

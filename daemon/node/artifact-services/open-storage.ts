@@ -165,6 +165,9 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
     storage: {
       bringCode: (wanted, signal) =>
         wanted.code.tree ? bringCode(sources, wanted, signal) : bringTar(blobStore, wanted, signal),
+      async *readUpload({ id }, path) {
+        for await (const { data } of transfers.read(id, path, 0)) yield data;
+      },
       bringInput: (wanted, signal) => bringInput({ ...sources, askMaskedValues }, wanted, signal),
       findFurtherItems: (wanted, paths, signal) => batches.findFurther(wanted, paths, signal),
       listBatch: (wanted, files, signal) => batches.list(wanted, files, signal),

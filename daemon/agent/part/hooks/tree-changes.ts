@@ -7,9 +7,12 @@ import { hasRebootMark } from "../../../artifacts/results/reboot-mark.ts";
 import { LIST_TOUCHED_UPLOADS } from "../../../artifacts/results/uploaded-files.ts";
 import { isCodeLinked } from "../../output/job-files.ts";
 import { unpackedMark } from "../../../../model/job/upload-list.ts";
+import { errorMessage } from "../../../../runtime/errors.ts";
+import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { READY, readyUnless, type PreparationHook } from "./hook.ts";
 import { runScript } from "./run-script.ts";
+import { noteWrittenBack } from "./written-back.ts";
 
 // $1 is the job's copy of its code, $2 the list of its entries at the start, $3 its mark, and $4 its path in the job.
 const BEGIN = `cd "$1" && ${LIST_TREE} >"$2.part" && mv "$2.part" "$2"`;
@@ -37,7 +40,10 @@ const SAVE_TASK = `cd "$1" && : | ${LIST_TOUCHED_UPLOADS} ${PUBLISH}`;
  * Results are the files that have changed. This makes them carry the job's other changes too: files in a renamed folder
  * count as changed, links into the job's own folder become relative, and one file lists removed entries and empty folders.
  */
-export function trackTree(plan: PartPlan): PreparationHook {
+export function trackTree(
+  { storage, log }: Pick<PartContext, "storage" | "log">,
+  plan: PartPlan,
+): PreparationHook {
   const { dir } = plan.handle;
   const { folder, list, run } = openTree(plan);
   return {
@@ -49,8 +55,15 @@ export function trackTree(plan: PartPlan): PreparationHook {
       // The list is disposable. By a torn one, all uploaded files would count as results.
       if (hasRebootMark(dir)) return null;
       // A job may have removed or locked its folder, which is no failure.
-      if (existsSync(list)) await run(SAVE, new AbortController().signal);
-      else if (spec.items !== undefined) await run(SAVE_TASK, new AbortController().signal);
+      if (existsSync(list)) {
+        await run(SAVE, new AbortController().signal);
+        const { code } = spec;
+        if (code?.tree)
+          await noteWrittenBack(folder, plan.setup.user, (path) => storage.readUpload(code, path)).catch(
+            (error: unknown) =>
+              log(`cannot compare ${folder} with its upload: ${errorMessage(error)}`, "warn"),
+          );
+      } else if (spec.items !== undefined) await run(SAVE_TASK, new AbortController().signal);
       return null;
     },
     end: async () =>
