@@ -196,6 +196,7 @@ import type { MarkRequest as _gpumesh_v1_MarkRequest, MarkRequest__Output as _gp
 import type { MeasureDiskRequest as _gpumesh_v1_MeasureDiskRequest, MeasureDiskRequest__Output as _gpumesh_v1_MeasureDiskRequest__Output } from './gpumesh/v1/MeasureDiskRequest.ts';
 import type { Mesh as _gpumesh_v1_Mesh, Mesh__Output as _gpumesh_v1_Mesh__Output } from './gpumesh/v1/Mesh.ts';
 import type { MeshChanged as _gpumesh_v1_MeshChanged, MeshChanged__Output as _gpumesh_v1_MeshChanged__Output } from './gpumesh/v1/MeshChanged.ts';
+import type { MixedInFiles as _gpumesh_v1_MixedInFiles, MixedInFiles__Output as _gpumesh_v1_MixedInFiles__Output } from './gpumesh/v1/MixedInFiles.ts';
 import type { MoveNodeRequest as _gpumesh_v1_MoveNodeRequest, MoveNodeRequest__Output as _gpumesh_v1_MoveNodeRequest__Output } from './gpumesh/v1/MoveNodeRequest.ts';
 import type { NamedMarkCheck as _gpumesh_v1_NamedMarkCheck, NamedMarkCheck__Output as _gpumesh_v1_NamedMarkCheck__Output } from './gpumesh/v1/NamedMarkCheck.ts';
 import type { NamedMarkObservation as _gpumesh_v1_NamedMarkObservation, NamedMarkObservation__Output as _gpumesh_v1_NamedMarkObservation__Output } from './gpumesh/v1/NamedMarkObservation.ts';
@@ -544,6 +545,7 @@ export interface ProtoGrpcType {
       MeasureDiskRequest: MessageTypeDefinition<_gpumesh_v1_MeasureDiskRequest, _gpumesh_v1_MeasureDiskRequest__Output>
       Mesh: MessageTypeDefinition<_gpumesh_v1_Mesh, _gpumesh_v1_Mesh__Output>
       MeshChanged: MessageTypeDefinition<_gpumesh_v1_MeshChanged, _gpumesh_v1_MeshChanged__Output>
+      MixedInFiles: MessageTypeDefinition<_gpumesh_v1_MixedInFiles, _gpumesh_v1_MixedInFiles__Output>
       MoveNodeRequest: MessageTypeDefinition<_gpumesh_v1_MoveNodeRequest, _gpumesh_v1_MoveNodeRequest__Output>
       NamedMarkCheck: MessageTypeDefinition<_gpumesh_v1_NamedMarkCheck, _gpumesh_v1_NamedMarkCheck__Output>
       NamedMarkObservation: MessageTypeDefinition<_gpumesh_v1_NamedMarkObservation, _gpumesh_v1_NamedMarkObservation__Output>

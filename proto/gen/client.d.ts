@@ -2894,7 +2894,7 @@ interface SetDataSetReply__Output {
    */
   'source': (string);
   /**
-   * Names the files that the job had in that folder, and that the data set lacks.
+   * Names the files that the job had in that folder, and that the data set lacks, and inherited ones among its own.
    */
   'warning': (string);
 }

@@ -171,6 +171,7 @@ import type { MarkObservation as _gpumesh_v1_MarkObservation, MarkObservation__O
 import type { MarkRequest as _gpumesh_v1_MarkRequest, MarkRequest__Output as _gpumesh_v1_MarkRequest__Output } from './gpumesh/v1/MarkRequest.ts';
 import type { MeasureDiskRequest as _gpumesh_v1_MeasureDiskRequest, MeasureDiskRequest__Output as _gpumesh_v1_MeasureDiskRequest__Output } from './gpumesh/v1/MeasureDiskRequest.ts';
 import type { MemberChanges as _gpumesh_v1_MemberChanges, MemberChanges__Output as _gpumesh_v1_MemberChanges__Output } from './gpumesh/v1/MemberChanges.ts';
+import type { MixedInFiles as _gpumesh_v1_MixedInFiles, MixedInFiles__Output as _gpumesh_v1_MixedInFiles__Output } from './gpumesh/v1/MixedInFiles.ts';
 import type { MoveNodeRequest as _gpumesh_v1_MoveNodeRequest, MoveNodeRequest__Output as _gpumesh_v1_MoveNodeRequest__Output } from './gpumesh/v1/MoveNodeRequest.ts';
 import type { NamedMarkCheck as _gpumesh_v1_NamedMarkCheck, NamedMarkCheck__Output as _gpumesh_v1_NamedMarkCheck__Output } from './gpumesh/v1/NamedMarkCheck.ts';
 import type { NamedMarkObservation as _gpumesh_v1_NamedMarkObservation, NamedMarkObservation__Output as _gpumesh_v1_NamedMarkObservation__Output } from './gpumesh/v1/NamedMarkObservation.ts';
@@ -489,6 +490,7 @@ export interface ProtoGrpcType {
       MarkRequest: MessageTypeDefinition<_gpumesh_v1_MarkRequest, _gpumesh_v1_MarkRequest__Output>
       MeasureDiskRequest: MessageTypeDefinition<_gpumesh_v1_MeasureDiskRequest, _gpumesh_v1_MeasureDiskRequest__Output>
       MemberChanges: MessageTypeDefinition<_gpumesh_v1_MemberChanges, _gpumesh_v1_MemberChanges__Output>
+      MixedInFiles: MessageTypeDefinition<_gpumesh_v1_MixedInFiles, _gpumesh_v1_MixedInFiles__Output>
       MoveNodeRequest: MessageTypeDefinition<_gpumesh_v1_MoveNodeRequest, _gpumesh_v1_MoveNodeRequest__Output>
       NamedMarkCheck: MessageTypeDefinition<_gpumesh_v1_NamedMarkCheck, _gpumesh_v1_NamedMarkCheck__Output>
       NamedMarkObservation: MessageTypeDefinition<_gpumesh_v1_NamedMarkObservation, _gpumesh_v1_NamedMarkObservation__Output>

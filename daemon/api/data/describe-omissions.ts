@@ -4,16 +4,24 @@ import type { JobRecord } from "../../../model/job/job.ts";
 import type { CopyJobFolderReply__Output } from "../../../proto/gen/gpumesh/v1/CopyJobFolderReply.ts";
 import type { LeftOutFiles__Output } from "../../../proto/gen/gpumesh/v1/LeftOutFiles.ts";
 import { listSentApart } from "./inherited-files.ts";
+import { joinWarnings } from "../jobs/warnings.ts";
+
+const NAMED_JOBS_MAX = 3;
 
 /**
- * Names the files that a job had in a named folder, and that its copy lacks. Undefined for none.
+ * Names the files that a job had in a named folder, and that its copy lacks, and inherited ones among its own. Undefined for none.
  *
  * @param showsUploads false if the user may not get the job's uploads, and so does not learn their names
  */
 export function describeOmissions(
   job: JobRecord,
   { folder }: JobSource,
-  { uploads, saves, lackingJob }: Pick<CopyJobFolderReply__Output, "uploads" | "saves" | "lackingJob">,
+  {
+    uploads,
+    saves,
+    mixedIn,
+    lackingJob,
+  }: Pick<CopyJobFolderReply__Output, "uploads" | "saves" | "mixedIn" | "lackingJob">,
   showsUploads: boolean,
 ): string | undefined {
   const name = formatJobNumber(job);
@@ -31,11 +39,26 @@ export function describeOmissions(
     lackingJob &&
       `any file that job ${name} inherited from job ${lackingJob}, whose results are not available`,
   ].filter(Boolean);
-  if (omissions.length === 0) return undefined;
-  return `${formatJobSource({ job: name, folder })} leaves out ${omissions.join("; and ")}`;
+  const source = formatJobSource({ job: name, folder });
+  const own = formatJobSource({ job: name, folder: `code/${folder}` });
+  return joinWarnings(
+    mixedIn
+      ? `${source} also has ${countFiles(mixedIn.count)} that job ${name} inherited from ${listJobs(mixedIn.jobs)}; for its own files alone, give ${own}`
+      : undefined,
+    omissions.length > 0 ? `${source} leaves out ${omissions.join("; and ")}` : undefined,
+  );
+}
+
+function countFiles(count: number): string {
+  return `${count} ${count === 1 ? "file" : "files"}`;
+}
+
+function listJobs(jobs: readonly number[]): string {
+  const paths = jobs.slice(0, NAMED_JOBS_MAX).map(String);
+  return `${jobs.length === 1 ? "job" : "jobs"} ${listPaths({ count: jobs.length, paths }, true)}`;
 }
 
 function listPaths({ count, paths }: LeftOutFiles__Output, showsNames: boolean): string {
-  if (!showsNames) return `${count} ${count === 1 ? "file" : "files"}`;
+  if (!showsNames) return countFiles(count);
   return paths.join(", ") + (count > paths.length ? ` and ${count - paths.length} more` : "");
 }

@@ -37,10 +37,24 @@ it("an earlier job that has run again no longer has the files that the job had",
 
 it("only a user who may get a job's uploads learns their names", async () => {
   const job = mesh.cluster.job(await mesh.ended());
-  const reply = { uploads: { count: 5, paths: ["data/.env"] }, saves: null, lackingJob: 0 };
+  const reply = { uploads: { count: 5, paths: ["data/.env"] }, saves: null, mixedIn: null, lackingJob: 0 };
   const [own, colleague] = [true, false].map((showsUploads) =>
     describeOmissions(job, { job: "1", folder: "data" }, reply, showsUploads),
   );
   expect(own).toContain("(data/.env and 4 more)");
   expect(colleague).toContain("(5 files): ask alice");
+});
+
+it("names the inherited files among a job's own, and the source without them", async () => {
+  const job = mesh.cluster.job(await mesh.ended());
+  const describe = (count: number, jobs: number[]) => {
+    const reply = { uploads: { count: 0, paths: [] }, saves: null, lackingJob: 0, mixedIn: { count, jobs } };
+    return describeOmissions(job, { job: "round2", folder: "samples" }, reply, true);
+  };
+  expect(describe(1, [7])).toBe(
+    "job://1/samples also has 1 file that job 1 inherited from job 7; for its own files alone, give job://1/code/samples",
+  );
+  expect(describe(9, [3, 4, 5, 6, 7])).toContain(
+    "9 files that job 1 inherited from jobs 3, 4, 5 and 2 more;",
+  );
 });

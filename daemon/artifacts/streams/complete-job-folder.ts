@@ -27,6 +27,8 @@ export interface Omissions {
   /** Absent if the list of uploads is unknown. */
   readonly uploads?: LeftOut;
   readonly saves?: LeftOut;
+  /** As `MixedInFiles`: the copy has these, although the job's results lack them. */
+  readonly mixedIn?: { readonly count: number; readonly jobs: readonly number[] };
   /** A job whose files are not available, and which the job could start without. */
   readonly lackingJob?: number;
 }
@@ -102,12 +104,20 @@ export async function completeJobFolder<File extends InputFile>(
     const all = paths.filter((path) => isWithin(path, folder)).toArray();
     return { count: all.length, paths: all.toSorted().slice(0, NAMED_MAX).map(shownPath) };
   };
+  const files = new Map(kept.filter(([path]) => !saves.has(path)));
+  const inFolder = [...files].flatMap(([path, { part }]) => (isWithin(path, folder) ? part.job : []));
+  const writers = new Set(inFolder);
+  const jobs = inputs.flatMap((input) =>
+    input.parts.some((part) => writers.has(part.job)) ? input.job : [],
+  );
+  const isMixed = inFolder.length > 0 && written.values().some((path) => isWithin(path, folder));
   const omissions = {
     ...(job.uploads && { uploads: summarize(job.uploads.keys().filter(isUnchanged)) }),
     saves: summarize(saves.values()),
+    ...(isMixed && { mixedIn: { count: inFolder.length, jobs } }),
     ...(lackingJob !== undefined && { lackingJob }),
   };
-  return { kind: "files", files: new Map(kept.filter(([path]) => !saves.has(path))), omissions };
+  return { kind: "files", files, omissions };
 }
 
 function createTree<File extends InputFile>({

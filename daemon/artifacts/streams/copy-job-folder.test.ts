@@ -244,7 +244,17 @@ describe("a named folder", () => {
       facts,
     );
     expect(files).toEqual({ "model.pt": "1", score: "2" });
-    expect(outcome).toHaveProperty("omissions", { uploads: NONE, saves: NONE });
+    expect(outcome).toMatchObject({ omissions: { uploads: NONE, saves: NONE } });
+  });
+
+  it("counts its inherited files only if they are mixed with the job's own", async () => {
+    const earlier = [{ "data/a": "1", "data/b": "1" }, { other: "2" }, { "data/c": "3" }];
+    const mixed = await copyFolder("data", { "data/b": "4" }, earlier);
+    expect(mixed.outcome).toHaveProperty("omissions.mixedIn", { count: 2, jobs: [1, 3] });
+    expect((await copyFolder("data", { other: "4" }, earlier)).outcome).not.toHaveProperty(
+      "omissions.mixedIn",
+    );
+    expect((await copyFolder("data", { "data/b": "4" }, [])).outcome).not.toHaveProperty("omissions.mixedIn");
   });
 
   it("is refused if inherited files are gone, unless it is a file of the job, or the job could do without", async () => {

@@ -102,10 +102,15 @@ async function copyFolder(
 
 /** A folder to which the question does not apply lacks no uploads. */
 function presentOmissions(
-  { uploads, saves, lackingJob }: Omissions = { uploads: { count: 0, paths: [] } },
+  { uploads, saves, mixedIn, lackingJob }: Omissions = { uploads: { count: 0, paths: [] } },
 ): CopyJobFolderReply {
   const toMessage = (files: Omissions["saves"]) => files && { count: files.count, paths: [...files.paths] };
-  return defined({ uploads: toMessage(uploads), saves: toMessage(saves), lackingJob });
+  return defined({
+    uploads: toMessage(uploads),
+    saves: toMessage(saves),
+    mixedIn: mixedIn && { count: mixedIn.count, jobs: [...mixedIn.jobs] },
+    lackingJob,
+  });
 }
 
 /** Only the node that ran the job has it. */

@@ -2,6 +2,7 @@
 
 import type { Content as _gpumesh_v1_Content, Content__Output as _gpumesh_v1_Content__Output } from '../../gpumesh/v1/Content.ts';
 import type { LeftOutFiles as _gpumesh_v1_LeftOutFiles, LeftOutFiles__Output as _gpumesh_v1_LeftOutFiles__Output } from '../../gpumesh/v1/LeftOutFiles.ts';
+import type { MixedInFiles as _gpumesh_v1_MixedInFiles, MixedInFiles__Output as _gpumesh_v1_MixedInFiles__Output } from '../../gpumesh/v1/MixedInFiles.ts';
 import type { Long } from '@grpc/proto-loader';
 
 /**
@@ -42,6 +43,10 @@ export interface CopyJobFolderReply {
    * Its inherited saves there.
    */
   'saves'?: (_gpumesh_v1_LeftOutFiles | null);
+  /**
+   * The inherited files that the copy has there. Absent unless it has files of the job's own too.
+   */
+  'mixedIn'?: (_gpumesh_v1_MixedInFiles | null);
 }
 
 /**
@@ -82,4 +87,8 @@ export interface CopyJobFolderReply__Output {
    * Its inherited saves there.
    */
   'saves': (_gpumesh_v1_LeftOutFiles__Output | null);
+  /**
+   * The inherited files that the copy has there. Absent unless it has files of the job's own too.
+   */
+  'mixedIn': (_gpumesh_v1_MixedInFiles__Output | null);
 }

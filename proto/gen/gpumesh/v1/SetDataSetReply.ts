@@ -14,7 +14,7 @@ export interface SetDataSetReply {
    */
   'source'?: (string);
   /**
-   * Names the files that the job had in that folder, and that the data set lacks.
+   * Names the files that the job had in that folder, and that the data set lacks, and inherited ones among its own.
    */
   'warning'?: (string);
 }
@@ -30,7 +30,7 @@ export interface SetDataSetReply__Output {
    */
   'source': (string);
   /**
-   * Names the files that the job had in that folder, and that the data set lacks.
+   * Names the files that the job had in that folder, and that the data set lacks, and inherited ones among its own.
    */
   'warning': (string);
 }
