@@ -142,6 +142,7 @@ function withoutEdits(input: Input): Input {
 /**
  * An inherited file in the job's own checkpoint directory never counts as the job's. One in its writer's is left out if that
  * job may have ended inside a save, or if this job has saved there too, so that a reader would take the wrong save.
+ * A writer without a checkpoint directory may have saved anywhere, as with `.`.
  */
 function testForSave<File>({
   folder,
@@ -153,8 +154,7 @@ function testForSave<File>({
     (path) => isWithin(path, folder) && (WEIGHTS.test(path) || isNamedAsSave(path)),
   );
   const doubtful = new Map(
-    inputs.flatMap(({ parts, directory, hasFailed }) => {
-      if (directory === undefined) return [];
+    inputs.flatMap(({ parts, directory = "", hasFailed }) => {
       const stored = storedPath(directory);
       const isDoubtful = hasFailed ?? weights.some((path) => isWithin(path, stored));
       return isDoubtful ? parts.map(({ job }) => [job, stored] as const) : [];

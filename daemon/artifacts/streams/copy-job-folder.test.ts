@@ -183,8 +183,8 @@ describe("a named folder", () => {
     const tasks = [{ "data/r.csv": "a" }, { "data/r.csv": "b", "data/train.pt": "t" }];
     const parts = [1, 2].map((job, index) => ({ ...partOf(job), index }));
     const inputs = [{ job: jobId(9), parts, numbersTables: true as const }];
-    const { files } = await copyFolder("data", { "data/val.pt": "v" }, tasks, { inputs });
-    expect(files).toEqual({ "r.000000.csv": "a", "r.000001.csv": "b", "train.pt": "t", "val.pt": "v" });
+    const { files } = await copyFolder("data", { "data/val.txt": "v" }, tasks, { inputs });
+    expect(files).toEqual({ "r.000000.csv": "a", "r.000001.csv": "b", "train.pt": "t", "val.txt": "v" });
   });
 
   it("has one version of a table whose rows the tasks have shuffled", async () => {
@@ -220,6 +220,7 @@ describe("a named folder", () => {
       { "runs/out/step-1.pt": "2" },
       { input: { directory: "runs/out" } },
     ],
+    ["a stage without a checkpoint directory", { "runs/out/step-1.pt": "2" }, {}],
     ["a job that has failed", {}, { input: { directory: "runs/out", hasFailed: true } }],
   ] as const)("gains no inherited save of %s, and names it", async (_, own, facts) => {
     const { files, outcome } = await copyFolder(
