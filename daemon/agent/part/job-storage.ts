@@ -31,6 +31,8 @@ export interface WantedInput
   readonly isSentApart: (path: string) => boolean;
   /** For a map's task: its files, which are uploads too. The code lacks them, and those of the other tasks. */
   readonly items?: ReadonlyMap<string, Upload> | undefined;
+  /** Gets, for the path (latin1) of each file that arrives, the job from which a user can download it. */
+  readonly writers?: Map<string, number> | undefined;
   /** The job that takes them. */
   readonly reader: number;
   /** Called if another task or the user has replaced a file. */

@@ -81,7 +81,10 @@ function toInput(
   return { job: jobId(job), parts, ...facts };
 }
 
+const writers = new Map<string, number>();
+
 function bringAll(...inputs: readonly JobInput[]) {
+  writers.clear();
   warn.mockClear();
   const wanted = {
     part: "9.1",
@@ -92,6 +95,7 @@ function bringAll(...inputs: readonly JobInput[]) {
     onBytes: () => undefined,
     isSentApart: () => false,
     warn,
+    writers,
   };
   return bringInput(
     {
@@ -351,6 +355,15 @@ async function bringStages(stages: readonly Stage[]): Promise<string> {
   expect(await bringAll(...inputs)).toEqual({ kind: "prepared" });
   return showFiles();
 }
+
+it("tells which job or map has written each file", async () => {
+  await bringStages([
+    [[write("a", "a")]],
+    [[write("b", "b"), write("c", "c")], { batch: 1 }],
+    [[write("d", "d")]],
+  ]);
+  expect(Object.fromEntries(writers)).toEqual({ a: 10, b: 20, c: 20, d: 30 });
+});
 
 describe("tables", () => {
   const OLDER = "touch -d @5 *";

@@ -9,6 +9,7 @@ import type { ResultPart } from "../../../model/job/results.ts";
 import type { MaskedValues } from "../../../model/secrets/masked-values.ts";
 import { Interrupted } from "../../../transfer/faults.ts";
 import { LIST_TREE } from "../../artifacts/results/find-files.ts";
+import type { InputFile } from "../../artifacts/results/input-tree.ts";
 import { readList } from "../../artifacts/results/uploaded-files.ts";
 import { parseUploads, unpackedMark } from "../../../model/job/upload-list.ts";
 import type { JobStorage, WantedInput } from "../part/job-storage.ts";
@@ -85,6 +86,7 @@ export async function bringInput(mesh: Mesh, wanted: WantedInput, signal: AbortS
         `job ${job} left no files in its working directory, so there are no inputs; to see where it wrote: gpumesh job files ${job}`,
       );
     const files = await merged.moveTo(all, owner);
+    if (wanted.writers) noteWriters(wanted.writers, inputs, files);
     const lists = { removed: [...tree.removed].toSorted(), saves: listSaves(files) };
     for (const [name, records] of Object.entries(lists))
       writeDisposable(join(draft, name), Buffer.from(records.map((one) => `${one}\0`).join(""), "latin1"));
@@ -106,6 +108,18 @@ export async function bringInput(mesh: Mesh, wanted: WantedInput, signal: AbortS
   } finally {
     await removeFolder(draft);
   }
+}
+
+/** The download of a map has the files of all its tasks in one tree. */
+function noteWriters(
+  writers: Map<string, number>,
+  inputs: readonly JobInput[],
+  files: ReadonlyMap<string, InputFile>,
+): void {
+  const maps = new Map(
+    inputs.flatMap(({ job, parts, batch }) => (batch ? parts.map((part) => [part.job, job] as const) : [])),
+  );
+  for (const [path, { part }] of files) writers.set(path, maps.get(part.job) ?? part.job);
 }
 
 /** Downloads each part into a folder below `wanted.folder`, and merges them. */

@@ -35,7 +35,8 @@ function nodeOf(over: string | undefined, names: readonly string[]) {
     const storage: JobStorage = {
       ...fullStorage,
       findFurtherItems: (...args) => batches.findFurther(...args),
-      async bringInput({ folder }) {
+      async bringInput({ folder, writers }) {
+        for (const path of brought) writers?.set(path, more.writers?.[path] ?? 1);
         for (const path of brought.map((one) => join(folder, one))) {
           mkdirSync(dirname(path), { recursive: true });
           writeFileSync(path, "new");
@@ -96,4 +97,11 @@ it("a map with --order-only keeps to its own items among the files of --inputs-f
   const brought = ["model.pt", "shards/3.txt"];
   expect(await prepare(brought, 0, { inputsFrom: [1] })).toHaveProperty("kind", "refused");
   expect(await prepare(brought, 0, { inputsFrom: [1], orderOnly: true })).toEqual({ kind: "prepared" });
+});
+
+it("names the jobs that have written the further items", async () => {
+  const { prepare } = nodeOf("shards/*.txt", SHARDS);
+  const writers = { "shards/3.txt": 7, "shards/4.txt": 8 };
+  const { reason } = await prepare(["model.pt", ...Object.keys(writers)], 0, { writers });
+  expect(reason).toMatch(/files get 7 shards --to \.\/ --force, and likewise from job 8\..*--inputs-from 1$/);
 });

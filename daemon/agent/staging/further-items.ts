@@ -2,9 +2,12 @@ import { posix } from "node:path";
 import type { JobId } from "../../../model/ids.ts";
 import { pathMatcher } from "../../../model/text/pattern.ts";
 import { shellWord } from "../../../model/text/shell-word.ts";
+import { storedPath } from "../../../transfer/manifest.ts";
 import { findFiles } from "../../artifacts/results/find-files.ts";
 import { READY, type Readiness } from "../part/hooks/hook.ts";
 import type { Batch, JobStorage, WantedInput } from "../part/job-storage.ts";
+
+const NAMED_MAX = 3;
 
 /**
  * A map's items are the files that its user had at the submit. If its chain has put more such files beside them, the map
@@ -15,7 +18,12 @@ import type { Batch, JobStorage, WantedInput } from "../part/job-storage.ts";
 export async function refuseFurtherItems(
   storage: Pick<JobStorage, "findFurtherItems">,
   batch: Batch,
-  { folder, user, source }: Pick<WantedInput, "folder" | "user"> & { readonly source: JobId },
+  {
+    folder,
+    user,
+    source,
+    writers,
+  }: Pick<WantedInput, "folder" | "user" | "writers"> & { readonly source: JobId },
   signal: AbortSignal,
 ): Promise<Readiness> {
   const { over } = batch.items;
@@ -30,7 +38,11 @@ export async function refuseFurtherItems(
   const [first] = further;
   if (first === undefined) return READY;
   const files = further.length === 1 ? "1 more file that matches" : `${further.length} more files that match`;
-  const fetch = `gpumesh job files get ${source} ${shellWord(posix.dirname(first))} --to ./ --force`;
+  const [writer, ...others] = new Set(further.map((path) => writers?.get(storedPath(path)) ?? source));
+  const more = others.length > NAMED_MAX ? ` and ${others.length - NAMED_MAX} more` : "";
+  const likewise =
+    others.length > 0 ? `, and likewise from job ${others.slice(0, NAMED_MAX).join(", ")}${more}` : "";
+  const fetch = `gpumesh job files get ${writer} ${shellWord(posix.dirname(first))} --to ./ --force${likewise}`;
   return {
     kind: "refused",
     reason: `the map's items are the files that you had at its submit, but the jobs before it left ${files} ${shellWord(over)}, such as ${first}. To process all, fetch them and submit the map again: ${fetch}. To process only yours, and still get that job's files, submit it with --order-only --inputs-from ${source}`,

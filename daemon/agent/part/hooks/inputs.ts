@@ -45,6 +45,7 @@ export function inputsOf({ storage }: Pick<PartContext, "storage">, plan: PartPl
       }
       const dataPaths = data.filter(isInProject).map(({ path }) => storedPath(path));
       const isSentApart = (path: string): boolean => dataPaths.some((one) => isWithin(path, one));
+      const writers = new Map<string, number>();
       const wanted = {
         part: handle.id,
         reader: entry.job,
@@ -53,6 +54,7 @@ export function inputsOf({ storage }: Pick<PartContext, "storage">, plan: PartPl
         warn,
         isSentApart,
         items: items && ownItems,
+        writers: items && writers,
       };
       // The whole chain comes at once, so that only the last version of a file is fetched.
       for (const some of Map.groupBy(inputs, (input) => input.isInherited ?? input).values()) {
@@ -79,7 +81,7 @@ export function inputsOf({ storage }: Pick<PartContext, "storage">, plan: PartPl
       }
       const source = inputs.at(-1)?.job;
       if (batch !== undefined && source !== undefined && !orderOnly) {
-        const checked = await refuseFurtherItems(storage, batch, { folder, user, source }, signal);
+        const checked = await refuseFurtherItems(storage, batch, { folder, user, source, writers }, signal);
         if (checked.kind === "refused") return checked;
       }
       // Under a newer mark, the inputs do not count as the job's own results.
