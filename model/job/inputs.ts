@@ -5,6 +5,9 @@ import { jobNumber, resultPart } from "./results.ts";
 /** Of one array or sweep. Every node of the dependent job fetches the files of each. */
 export const INPUT_TASKS_MAX = 1_000;
 
+/** The tasks of an array, times those of the larger arrays in its chain. Each placement visits all of these, on every voter. */
+export const CHAIN_PAIRS_MAX = 5_000_000;
+
 /** For a job that lacks the disk space for its chain. */
 export const ORDER_ONLY_ADVICE = "if it needs no files of earlier jobs, submit it with --order-only";
 

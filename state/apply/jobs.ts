@@ -56,7 +56,7 @@ export function submitJob(state: State, command: SubmitJob): ApplyResult {
   const broken = whySourceIsBroken(state, spec, command.at, array);
   if (broken !== null) return refused("impossible", broken);
   const submission = withChain(state, submissionOf(state, { ...command, spec }));
-  const lacking = whyChainIsBroken(state, submission);
+  const lacking = whyChainIsBroken(state, { ...submission, ...array });
   if (lacking !== null) return refused("impossible", lacking);
   const waits = findWaits(state, { ...submission, ...array });
   if (array === undefined)

@@ -62,3 +62,20 @@ it.each([
   cluster.place(task, "n1");
   expect(cluster.attempt(task).listsResults).toBe(listsResults);
 });
+
+it.each([
+  [2_500, 2_000, "afterok", true],
+  [2_500, 2_001, "afterok", false],
+  [2_500, 2_500, "aftercorr", true],
+  [1_000, 5_001, "afterok", true],
+] as const)(
+  "whether an array of %i tasks may have %i after it, by %s: %s",
+  (tasks, readers, rule, mayRun) => {
+    const cluster = new TestCluster();
+    const after = [{ rule, job: cluster.submitArray(tasks, null, HERE) }];
+    const submit = (more = {}) => cluster.submitArray(readers, null, { ...HERE, after, ...more });
+    if (mayRun) expect(submit()).toBeGreaterThan(tasks);
+    else expect(submit).toThrow("--order-only");
+    expect(submit({ orderOnly: true })).toBeGreaterThan(tasks);
+  },
+);

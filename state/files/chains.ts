@@ -12,7 +12,12 @@ import {
   type Submission,
   needsEnd,
 } from "../../model/job/job.ts";
-import { INPUT_TASKS_MAX, OPTIONAL_SOURCES_MAX, type ChainCut } from "../../model/job/inputs.ts";
+import {
+  CHAIN_PAIRS_MAX,
+  INPUT_TASKS_MAX,
+  OPTIONAL_SOURCES_MAX,
+  type ChainCut,
+} from "../../model/job/inputs.ts";
 import { resultsKey } from "../../model/job/results.ts";
 import { endOf } from "../dependencies.ts";
 import { hasResults } from "../components.ts";
@@ -123,7 +128,10 @@ export function* mapSources(
 }
 
 /** Why the job cannot get the files that it would find on a shared disk; null if it can. */
-export function whyChainIsBroken(view: StateView, reader: Submission): string | null {
+export function whyChainIsBroken(
+  view: StateView,
+  reader: Submission & { readonly indexes?: IndexSet },
+): string | null {
   const { copiedFrom: own = "", copied, code } = reader.spec;
   const tasks = new Map<JobId, number>();
   const byTask = new Set(reader.spec.follows?.filter((link) => link.byTask).map(({ job }) => job));
@@ -154,11 +162,18 @@ export function whyChainIsBroken(view: StateView, reader: Submission): string | 
   const cut = cuts.find(({ job, why }) => why !== "limit" && continuesFrom(view, reader, job));
   if (cut !== undefined && !getsSeries)
     return `this singleton would start without the files of its series, because job ${cut.job} ${cut.why === "removed" ? "was removed" : "has expired results"}; to begin anew, add --order-only`;
-  if (reader.spec.mergesInputs) return null;
-  const [large, count] = tasks.entries().find(([, size]) => size > INPUT_TASKS_MAX) ?? [];
-  return large === undefined
+  const large = [...tasks].filter(([, size]) => size > INPUT_TASKS_MAX);
+  const [first] = large;
+  if (first === undefined) return null;
+  if (!reader.spec.mergesInputs)
+    return `this job would start from the files of the ${first[1]} jobs of ${first[0]}, but the limit is ${INPUT_TASKS_MAX}; ${ONLY_WAIT}`;
+  const earlier = large.reduce((sum, [, size]) => sum + size, 0);
+  const trials = given(reader.spec.trial, ({ sweep }) => view.sweeps.get(sweep)?.trials);
+  const readers = given(reader.indexes, countIndexes) ?? trials ?? 1;
+  const allowed = Math.max(1, Math.floor(CHAIN_PAIRS_MAX / earlier));
+  return readers <= allowed
     ? null
-    : `this job would start from the files of the ${count} jobs of ${large}, but the limit is ${INPUT_TASKS_MAX}; ${ONLY_WAIT}`;
+    : `each of these ${readers} jobs would look for the files of the ${earlier} jobs of ${large.map(([id]) => id).join(" and ")}, but at most ${allowed} may; ${ONLY_WAIT}`;
 }
 
 /** Whether the reader is a singleton that goes on from the files of that job or array, and not from a checkpoint. */
