@@ -3871,6 +3871,8 @@ interface RerunOptions {
   readonly resume?: boolean;
   /** Shell words that replace the job's `resumeArgs`. Implies `resume`. */
   readonly resumeArgs?: string;
+  /** You are about to cancel the earlier job, so the rerun is refused if another job waits to resume that. */
+  readonly replaces?: boolean;
   /** Of an array: submit a new array with the indexes of its failed tasks. */
   readonly failed?: boolean;
   /** Properties of a job file, each as after `--set`: `time=2h`. */

@@ -51,6 +51,8 @@ export interface RerunOptions {
   readonly resume?: boolean;
   /** Shell words that replace the job's `resumeArgs`. Implies `resume`. */
   readonly resumeArgs?: string;
+  /** You are about to cancel the earlier job, so the rerun is refused if another job waits to resume that. */
+  readonly replaces?: boolean;
   /** Of an array: submit a new array with the indexes of its failed tasks. */
   readonly failed?: boolean;
   /** Properties of a job file, each as after `--set`: `time=2h`. */
@@ -127,16 +129,20 @@ export function submitCalls(connection: Connection): SubmitCalls {
       const { jobs } = await connection.unary("dryRun", request);
       return jobs.map(({ faults }) => faults);
     },
-    async rerun(jobId, { set = [], env = [], command, hubToken, hubEndpoint, ...options } = {}) {
+    async rerun(jobId, { set = [], env = [], command, hubToken, hubEndpoint, replaces, ...options } = {}) {
       const { requestId = randomUUID(), resume = false, resumeArgs = "", failed = false, attempt } = options;
       const change = {
         set: [...set],
         env: [...env],
         ...(command !== undefined && { command }),
         ...(attempt !== undefined && { attempt }),
-        ...defined({ hubToken, hubEndpoint }),
+        ...defined({ hubToken, hubEndpoint, replaces }),
       };
-      if (set.length > 0 || env.length > 0 || (command ?? attempt ?? hubToken ?? hubEndpoint) !== undefined) {
+      if (
+        set.length > 0 ||
+        env.length > 0 ||
+        (command ?? attempt ?? hubToken ?? hubEndpoint ?? replaces) !== undefined
+      ) {
         const request = { requestId, jobId, failed, resume, resumeArgs, ...change };
         return submitted(await connection.unary("rerunJob", request));
       }

@@ -33,7 +33,7 @@ it("takes no second job for a command", async () => {
 it("puts the new job's number into the advice for the jobs that --cancel cancels too", async () => {
   await bench.serve({
     GetJob: (_, reply) => reply(null, { id: 7, state: "running", specJson: "{}" }),
-    ResubmitJob: (_, reply) => reply(null, { jobId: 9 }),
+    RerunJob: ({ request }, reply) => reply(null, { jobId: request.replaces ? 9 : 0 }),
     CancelJob: ({ request }, reply) => reply(null, { remark: request.isReplaced ? "after=[NEW_JOB]" : "" }),
   });
   expect((await rerun("--cancel")).stderr).toContain("after=[9]");

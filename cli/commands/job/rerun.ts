@@ -102,7 +102,7 @@ async function listSettings(cli: Cli, mesh: Mesh, typed: RerunFlags): Promise<re
 async function replaceJob(cli: Cli, mesh: Mesh, id: number, request: RerunOptions): Promise<Submitted> {
   const syntax = spawnSync("sh", ["-nc", `: ${request.resumeArgs ?? ""}`], { encoding: "utf8" });
   if (syntax.status) throw new CliError(`--resume-args are shell text: ${syntax.stderr.trim()}`, EXIT.usage);
-  const early = await mesh.rerun(id, request).catch((error: unknown) => {
+  const early = await mesh.rerun(id, { ...request, replaces: true }).catch((error: unknown) => {
     if (error instanceof ApiError && error.message.includes(`gpumesh job wait ${id}`)) return null;
     throw error;
   });

@@ -5,13 +5,14 @@ import { formatJobNumber } from "../../../model/job/advised-commands.ts";
 import { isBatchScript } from "../../../model/job/batch-script.ts";
 import { runsInPlace } from "../../../model/job/in-place.ts";
 import { adviseOtherDirectory, locateSaves } from "../../../model/job/input-saves.ts";
-import { isLive, needsEnd, type JobSpec, type JobSummary } from "../../../model/job/job.ts";
+import { isLive, needsEnd, type JobRecord, type JobSpec, type JobSummary } from "../../../model/job/job.ts";
 import type { Link } from "../../../model/job/link.ts";
 import { NEW_JOB } from "../../../scheduler/admission/awaited-folders.ts";
 import type { Source } from "../../../scheduler/admission/input-faults.ts";
 import { hasResults } from "../../../state/components.ts";
 import { listSources, withChain } from "../../../state/files/chains.ts";
 import { formatOf } from "../../../state/format.ts";
+import { findFirst } from "../../../state/reruns.ts";
 import type { StateView } from "../../../state/state-view.ts";
 import type { Store } from "../../state-store/store.ts";
 
@@ -78,7 +79,32 @@ export async function checkNewChainSaves(
   const faults = await checkChainSaves(store, job, user);
   const isOld =
     faults.length > 0 && (await checkChainSaves(store, { ...job, spec: before }, user)).length > 0;
-  return isOld ? [] : faults;
+  // Neither `job rerun` nor `job update` takes that option.
+  const reword = (fault: Fault): Fault => ({
+    ...fault,
+    allowed: fault.allowed.replace("add --resume-from", "submit a new job with --resume-from"),
+  });
+  return isOld ? [] : faults.map(reword);
+}
+
+/** A rerun cannot start from scratch if its chain brings the saves of the job that the original has resumed. So it resumes that again. */
+export async function withSameResume(
+  store: Store,
+  job: NewJob,
+  user: string,
+  original: Pick<JobRecord, "id" | "spec">,
+): Promise<JobSpec> {
+  const { spec } = job;
+  if (spec.resumes || spec.checkpoint?.path !== original.spec.checkpoint?.path) return spec;
+  const view = store.view();
+  let { resumes } = original.spec;
+  // `job rerun --resume` has only continued an earlier run of the same job.
+  while (resumes && findFirst(view, resumes.job) === findFirst(view, original.id)) {
+    const earlier = view.job(resumes.job);
+    resumes = earlier && (await store.wholeJob(earlier))?.spec.resumes;
+  }
+  if (!resumes || (await checkChainSaves(store, job, user)).length === 0) return spec;
+  return { ...spec, resumes: { ...resumes, isAwaited: true } };
 }
 
 /** The jobs of the same submit that are in its chain. */

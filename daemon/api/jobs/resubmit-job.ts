@@ -40,13 +40,14 @@ import { authorityKeyOf, checkRequestId, freshStore, type ApiContext } from "../
 import { checkMayResume } from "./resume-from.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { Admitter, loadInputs, loadResumed } from "./admit.ts";
-import { checkNewChainSaves } from "./chain-saves.ts";
+import { checkNewChainSaves, withSameResume } from "./chain-saves.ts";
 import { chooseRuns } from "./newer-reruns.ts";
 import { findAny } from "./find-job.ts";
 import { inTurns } from "./in-turns.ts";
 import { sealVariables } from "./job-secrets.ts";
 import { checkFailureLimit, checkTakesItems } from "./map-items.ts";
 import { warnOfSeparateFolders } from "../../../scheduler/admission/sharing.ts";
+import { checkMayReplace } from "./waiting-resume.ts";
 import { joinWarnings } from "./warnings.ts";
 import { queue } from "./submit-calls.ts";
 import { whyNotWhole } from "../../../state/components.ts";
@@ -68,6 +69,7 @@ const SETTINGS_LENGTH_MAX = 32_768;
 interface Rerun extends ResubmitJobRequest__Output {
   readonly resume?: boolean;
   readonly resumeArgs?: string;
+  readonly replaces?: boolean | undefined;
   readonly attempt?: number | undefined;
   readonly change?: SpecChange;
   readonly hubToken?: string | undefined;
@@ -169,6 +171,7 @@ async function rerun(
     resume,
     resumeArgs = "",
     attempt,
+    replaces,
     change,
     hidden = [],
     hubToken,
@@ -191,6 +194,7 @@ async function rerun(
   const why = whyPrivate(store, earlier, user) ?? (isChanged ? whyUnchangeable(store, earlier, user) : null);
   if (why !== null) throw refusal(jobId, why, status.PERMISSION_DENIED);
   if (resume) await checkMayResume(store, earlier, user);
+  if (replaces) checkMayReplace(store.view(), earlier.id);
   const [expired] = separateComponents(earlier.spec).flatMap(
     (spec) => describeExpiredUpload(store.view(), { ...earlier, spec }, context.now()) ?? [],
   );
@@ -216,7 +220,7 @@ async function rerun(
   if ("why" in followed) throw refuseUnmet(jobId, changed.spec, followed);
   const chosen = await chooseRuns(store, user, {
     original: earlier,
-    spec: followed,
+    spec: await withSameResume(store, { spec: followed, array }, user.name, earlier),
     submittedBy: user.name,
     indexes: array?.indexes,
     changed: new Set(change?.set.map(nameProperty)),

@@ -133,3 +133,43 @@ it.each([{}, { array: "0" }])(
     }
   },
 );
+
+it("resumes the same job again in a rerun that would get its saves", async () => {
+  const first = await mesh.ended(OUT);
+  const second = await mesh.ended({ ...OUT, resumeFrom: first, after: [first] });
+  const third = await mesh.ended({ ...OUT, resumeFrom: second });
+  const continued = await mesh.rerun(second, {}, { resume: true });
+  mesh.train(continued, 1);
+  expect(mesh.train(await mesh.rerun(third))).toBe(String(second));
+  for (const job of [second, continued]) expect(mesh.train(await mesh.rerun(job))).toBe(String(first));
+  for (const set of [{ checkpoint: "stage2" }, { orderOnly: true }])
+    expect(mesh.train(await mesh.rerun(second, set))).toBeUndefined();
+
+  const again = await mesh.rerun(first);
+  mesh.train(again);
+  await expect(mesh.rerun(second)).rejects.toThrow(`--after ${again}`);
+  expect(mesh.train(await mesh.rerun(second, { after: [again] }))).toBe(String(again));
+});
+
+it("starts the rerun of any other resumed job from scratch", async () => {
+  const second = await mesh.ended({ ...OUT, resumeFrom: await mesh.ended(OUT) });
+  expect(mesh.train(await mesh.rerun(second))).toBeUndefined();
+});
+
+it.each([true, false])(
+  "replaces no job that another waits to resume; with --resume: %s",
+  async (isResumed) => {
+    const first = await mesh.submit(OUT);
+    const second = await resume(first);
+    const flags = { resume: isResumed, replaces: true };
+    await expect(mesh.rerun(first, {}, flags)).rejects.toThrow(
+      /First run gpumesh job cancel 2\b.*gpumesh job rerun 2 --after after:NEW_NUMBER/,
+    );
+    mesh.cluster.cancel(second);
+    mesh.train(first, 1);
+    const again = await mesh.rerun(first, {}, flags);
+    const next = await mesh.rerun(second, { after: [`after:${again}`] });
+    mesh.train(again);
+    expect(mesh.train(next)).toBe(String(again));
+  },
+);

@@ -45,10 +45,15 @@ export interface RerunJobRequest {
    * The user's HF_ENDPOINT; absent for the hub itself.
    */
   'hubEndpoint'?: (string);
+  /**
+   * The caller is about to cancel the earlier job. The call is refused if another job waits to resume that.
+   */
+  'replaces'?: (boolean);
   '_command'?: "command";
   '_attempt'?: "attempt";
   '_hubToken'?: "hubToken";
   '_hubEndpoint'?: "hubEndpoint";
+  '_replaces'?: "replaces";
 }
 
 export interface RerunJobRequest__Output {
@@ -93,8 +98,13 @@ export interface RerunJobRequest__Output {
    * The user's HF_ENDPOINT; absent for the hub itself.
    */
   'hubEndpoint'?: (string);
+  /**
+   * The caller is about to cancel the earlier job. The call is refused if another job waits to resume that.
+   */
+  'replaces'?: (boolean);
   '_command'?: "command";
   '_attempt'?: "attempt";
   '_hubToken'?: "hubToken";
   '_hubEndpoint'?: "hubEndpoint";
+  '_replaces'?: "replaces";
 }
