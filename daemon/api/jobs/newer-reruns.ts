@@ -28,6 +28,8 @@ interface AskedRerun {
   readonly indexes: IndexSet | undefined;
   /** The properties that the user has set. */
   readonly changed: ReadonlySet<string>;
+  /** The user has removed its dependencies before naming new ones. */
+  readonly replacesChain: boolean;
   /** It resumes the original, or repeats its failed tasks, so the same files are meant. */
   readonly isContinued: boolean;
 }
@@ -40,11 +42,13 @@ interface Outdated {
 }
 
 /** The new job with the runs that its user has named. Throws a CallError if the user has yet to choose. */
-export async function chooseRuns(store: Store, user: Principal, asked: AskedRerun): Promise<JobSpec> {
+export async function chooseRuns(store: Store, user: Principal, rerun: AskedRerun): Promise<JobSpec> {
   const view = store.view();
+  const asked = { ...rerun, spec: withoutReplacedChain(rerun) };
   const spec = withoutRepeatedTasks(view, asked);
   const why =
-    (asked.isContinued ? null : whyMustChooseRun(view, asked)) ?? whyRunsAreMixed(view, { ...asked, spec });
+    (asked.isContinued ? null : (whyMustChooseChain(view, asked) ?? whyMustChooseRun(view, asked))) ??
+    whyRunsAreMixed(view, { ...asked, spec });
   if (why !== null)
     throw new CallError(
       status.FAILED_PRECONDITION,
@@ -68,6 +72,55 @@ async function withAwaitedRun(store: Store, user: Principal, spec: JobSpec): Pro
   return { ...spec, resumes: { ...resumes, job, first: source?.resumes?.first ?? job } };
 }
 
+function withoutReplacedChain(asked: AskedRerun): JobSpec {
+  const { spec, replacesChain } = asked;
+  if (!replacesChain || listNamed(asked).length === 0) return spec;
+  const follows = spec.follows?.filter(({ isContinued }) => isContinued);
+  return defined({ ...spec, follows: follows?.length ? follows : undefined });
+}
+
+/** Null unless a job that the user has named, and that is no rerun, may be meant either to replace earlier jobs or to join them. */
+function whyMustChooseChain(view: StateView, asked: AskedRerun): string | null {
+  const { original, spec } = asked;
+  const named = listNamed(asked);
+  const known = [...(original.spec.follows ?? []), ...(original.spec.after ?? [])];
+  const added = named.find(
+    (id) => !known.some(({ job }) => isSameWork(view, job, id)) && listFiles(view, asked, id).length > 0,
+  );
+  if (added === undefined) return null;
+  const wanted = [...named, ...(spec.inputsFrom ?? []), ...(spec.resumes ? [spec.resumes.job] : [])];
+  const chosen = new Set(wanted.flatMap((id) => listFiles(view, asked, id)));
+  const left = (spec.follows ?? []).filter(
+    ({ job, isContinued, isOptional }) =>
+      !isContinued &&
+      !isOptional &&
+      endOf(view, job) !== "open" &&
+      !wanted.some((id) => isSameWork(view, id, job)) &&
+      listFiles(view, asked, job).some((id) => !chosen.has(id)),
+  );
+  if (left.length === 0) return null;
+  const own = listOwnDependencies(spec);
+  const alone = JSON.stringify(own.map(({ rule, job }) => (rule === "afterok" ? job : `${rule}:${job}`)));
+  const both = [...own, ...left.map((link) => toDependency(view, link))].map((one) => formatAfter(view, one));
+  const [old, newer] = [left.map(({ job }) => nameJob(view, job)).join(" and "), nameJob(view, added)];
+  return `it started from the files of job ${old}, and job ${newer} is no rerun of that. For the files of job ${newer} in their place, give --set after=null --set 'after=${alone}'; for the files of both, give ${both.join(" ")}`;
+}
+
+/** The jobs whose files the new job would get by waiting for this one. */
+function listFiles(view: StateView, { spec, submittedBy }: AskedRerun, job: JobId): readonly JobId[] {
+  return listSources(view, { submittedBy, spec: { ...spec, follows: [{ job }], inputsFrom: [] } })
+    .filter((source) => mayLeaveFiles(view, source.job.id))
+    .map((source) => source.job.id);
+}
+
+function toDependency(view: StateView, { job, byTask }: NonNullable<JobSpec["follows"]>[number]): Dependency {
+  return { rule: byTask ? "aftercorr" : endOf(view, job) === "succeeded" ? "afterok" : "after", job };
+}
+
+function formatAfter(view: StateView, { rule, job }: Dependency): string {
+  return `--after ${rule === "afterok" ? "" : `${rule}:`}${nameJob(view, job)}`;
+}
+
 /** Null unless the user has to choose between two runs of an earlier job. */
 function whyMustChooseRun(view: StateView, asked: AskedRerun): string | null {
   const outdated = listOutdated(view, asked);
@@ -84,12 +137,8 @@ function whyMustChooseRun(view: StateView, asked: AskedRerun): string | null {
 
 /** Why the job would get the files of an old run beside those of the rerun that its user has named; null if it would not. */
 function whyRunsAreMixed(view: StateView, asked: AskedRerun): string | null {
-  const { spec, submittedBy, changed } = asked;
+  const { spec, changed } = asked;
   const named = [...listNamed(asked), ...((changed.has("inputsFrom") && spec.inputsFrom) || [])];
-  const listFiles = (job: JobId): readonly JobId[] =>
-    listSources(view, { submittedBy, spec: { ...spec, follows: [{ job }], inputsFrom: [] } })
-      .filter((source) => mayLeaveFiles(view, source.job.id))
-      .map((source) => source.job.id);
   const links = [
     ...(spec.follows ?? []).filter((link) => !link.isContinued),
     ...(spec.after ?? []).filter(needsEnd),
@@ -97,10 +146,12 @@ function whyRunsAreMixed(view: StateView, asked: AskedRerun): string | null {
   const reruns = named.filter((id) => (view.job(id) ?? view.array(id))?.spec.rerunOf !== undefined);
   if (reruns.length === 0) return null;
   const chosen = new Set(
-    named.filter((id) => reruns.some((one) => isSameWork(view, one, id))).flatMap(listFiles),
+    named
+      .filter((id) => reruns.some((one) => isSameWork(view, one, id)))
+      .flatMap((id) => listFiles(view, asked, id)),
   );
   for (const { job } of links)
-    for (const old of listFiles(job)) {
+    for (const old of listFiles(view, asked, job)) {
       const rerun = reruns.find((one) => one > old && hasRepeated(view, one, old));
       // With `aftercorr`, the link stays for the tasks that were not repeated.
       if (rerun === undefined || chosen.has(old) || isSameWork(view, job, old)) continue;
@@ -150,10 +201,7 @@ function listOutdated(view: StateView, asked: AskedRerun): readonly Outdated[] {
   const awaited = listOwnDependencies(original.spec).filter(needsEnd);
   const links = (spec.orderOnly ? [] : (spec.follows ?? []))
     .filter(({ isContinued, isOptional }) => !isContinued && !isOptional)
-    .map(({ job, byTask }): Dependency => {
-      const rule = byTask ? "aftercorr" : endOf(view, job) === "succeeded" ? "afterok" : "after";
-      return awaited.find((one) => one.job === job) ?? { rule, job };
-    });
+    .map((link) => awaited.find((one) => one.job === link.job) ?? toDependency(view, link));
   const resumed = spec.resumes?.isAwaited && spec.resumes.job;
   if (resumed && !links.some(({ job }) => job === resumed))
     links.push({ rule: indexes ? "aftercorr" : "after", job: resumed });
@@ -204,15 +252,13 @@ function adviseOptions(
     ({ job }) => !awaited.some((one) => one.dependency.job === job),
   );
   const chosen = awaited.flatMap((one) =>
-    choose(one).map((job) => {
+    choose(one).map((job): Dependency => {
       const { rule } = one.dependency;
       // The rerun has not failed, and may never do so.
       return { rule: rule === "afternotok" && job !== one.dependency.job ? "after" : rule, job };
     }),
   );
-  const after = (awaited.length === 0 ? [] : [...others, ...chosen]).map(
-    ({ rule, job }) => `--after ${rule === "afterok" ? "" : `${rule}:`}${nameJob(view, job)}`,
-  );
+  const after = (awaited.length === 0 ? [] : [...others, ...chosen]).map((one) => formatAfter(view, one));
   const byInput = new Map(
     outdated.filter(({ isInput }) => isInput).map((one) => [one.dependency.job, choose(one)]),
   );

@@ -228,3 +228,36 @@ describe("a server", () => {
     expect(listServers(await mesh.rerun(score))).toEqual([again]);
   });
 });
+
+describe("--after with a job that is no rerun", () => {
+  const replace = (job: JobId, after: JobId) =>
+    mesh.rerun(job, {}, { set: ["after=null", `after=[${after}]`] });
+
+  it("is refused with a line for its files alone, and one for both", async () => {
+    const { train, score } = await evaluated();
+    const other = await mesh.ended({ after: [await mesh.ended()] });
+    await expect(mesh.rerun(score, { after: [other] })).rejects.toThrow(
+      /--set after=null --set 'after=\[4\]'.*--after 4 --after 1$/,
+    );
+    expect(mesh.run(await replace(score, other))).toEqual([3, other]);
+    expect(mesh.run(await mesh.rerun(score, { after: [other, train] }))).toEqual([train, 3, other]);
+  });
+
+  it("replaces a job that has failed", async () => {
+    const train = await mesh.submit();
+    const score = await mesh.submit({ after: [train] });
+    mesh.run(train, 1);
+    const other = await mesh.ended();
+    await expect(mesh.rerun(score, { after: [other] })).rejects.toThrow(`--after after:${train}`);
+    expect(mesh.run(await replace(score, other))).toEqual([other]);
+  });
+
+  it("runs if that job continues the old one, or brings no files", async () => {
+    const { train, score } = await evaluated();
+    const tuned = await mesh.ended({ after: [train] });
+    expect(mesh.run(await mesh.rerun(score, { after: [tuned] }))).toEqual([train, tuned]);
+    const inPlace = await mesh.ended({ workingDirectory: "/nfs/project" });
+    expect(mesh.run(await mesh.rerun(score, { after: [inPlace] }))).toEqual([train]);
+    expect(mesh.run(await mesh.rerun(score, { after: null }))).toEqual([train]);
+  });
+});

@@ -224,6 +224,7 @@ async function rerun(
     submittedBy: user.name,
     indexes: array?.indexes,
     changed: new Set(change?.set.map(nameProperty)),
+    replacesChain: change?.set.includes("after=null") === true,
     isContinued: resume === true || failed === true,
   });
   const endpoint = earlier.spec.data?.find(({ hub }) => hub)?.hub?.endpoint;
