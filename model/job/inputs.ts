@@ -43,6 +43,8 @@ export const jobInput = z.object({
         index: count.exactOptional(),
         /** It is of this component, which counts as further nodes of the job `main`. */
         sidecar: z.object({ main: jobNumber, name: z.string() }).exactOptional(),
+        /** Where that later run of its job or task has written the same table, only that run's version counts. */
+        rerunAs: jobNumber.exactOptional(),
         /** If no node has the files, the job runs without them. */
         isOptional: z.literal(true).exactOptional(),
       }),

@@ -19,6 +19,7 @@ import type { StateView } from "../state-view.ts";
 import { isSave } from "../checkpoints.ts";
 import { continuesFrom, findCut, listRepeated, listSources, type Source } from "./chains.ts";
 import { describePartialInputs } from "./partial-inputs.ts";
+import { mapReplacedRuns } from "./replaced-runs.ts";
 import { jobOrTasks, resultParts } from "./results.ts";
 import { hasLeftFiles } from "../../model/job/last-run.ts";
 
@@ -80,12 +81,15 @@ export function locateInputs(
     whole.sources.every(({ job }) => job.state.kind === "succeeded"),
   );
   const needed = [series.at(-1)?.job, lastSuccess?.job];
+  const inherited = spec.mergesInputs ? wholes.flatMap((whole) => whole.sources.map(({ job }) => job)) : [];
+  const reruns = mapReplacedRuns(view, spec, inherited);
   const inputs = [
     ...wholes.map(({ job: id, sources: own }, nth) => ({
       ...toInput(view, spec, now, {
         job: id,
         ids: own.map(({ job }) => job.id),
         sources: needed.includes(id) ? own.map((source) => ({ ...source, isOptional: false })) : own,
+        reruns,
       }),
       isInherited: true as const,
       ...defined({ resumed: findResumed({ job: id, sources: own }) }),
@@ -174,13 +178,18 @@ function findPartial(
 /**
  * It has no parts if the results of any of these jobs are gone.
  *
- * @param sources only of an inherited input
+ * @param sources only of an inherited input, like `reruns`
  */
 function toInput(
   view: StateView,
   reader: JobSpec,
   now: number,
-  { job, ids, sources = [] }: Partial<Whole> & { job: JobId; ids: readonly JobId[] },
+  {
+    job,
+    ids,
+    sources = [],
+    reruns,
+  }: Partial<Whole> & { job: JobId; ids: readonly JobId[]; reruns?: ReadonlyMap<JobId, JobId> },
 ): JobInput {
   const inherited = new Map(sources.map((source) => [source.job.id, source]));
   // The files of a failed task may be half written.
@@ -199,6 +208,7 @@ function toInput(
         ...dropLostHolders(view, { reader, now }, part, source),
         ...describeWriter(view.job(part.job)),
         ...index,
+        ...defined({ rerunAs: reruns?.get(id) }),
       }));
   });
   const { code, copied, copiedFrom, items } = view.job(ids[0] ?? job)?.spec ?? {};

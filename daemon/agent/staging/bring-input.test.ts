@@ -471,6 +471,14 @@ describe("tables", () => {
     expect(warn.mock.calls).toEqual([[expect.stringContaining("r.*.csv"), "numberedTables"]]);
   });
 
+  it("takes a rerun's version in place of that of its earlier run, whose other tables stay", async () => {
+    const old = await leave(10, [`${write("old")}; ${write("kept", "s.csv")}`]);
+    const rerun = await leave(20, [write("new")], missing(0));
+    const parts = old.parts.map((part) => ({ ...part, rerunAs: rerun.parts[0].job }));
+    await bringAll({ ...old, parts }, rerun);
+    expect(showFiles()).toBe("r.csv:new s.csv:kept");
+  });
+
   it("numbers the versions of a gang's nodes", async () => {
     sh("for node in n1 n2; do echo $node >$node/r.jsonl; done");
     await Promise.all([serve("n1"), serve("n2")]);

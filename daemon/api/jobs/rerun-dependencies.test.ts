@@ -261,3 +261,31 @@ describe("--after with a job that is no rerun", () => {
     expect(mesh.run(await mesh.rerun(score, { after: null }))).toEqual([train]);
   });
 });
+
+describe("the tables of an earlier run", () => {
+  async function listReplaced(after: readonly unknown[]) {
+    const merge = await mesh.submit({ after });
+    mesh.cluster.place(merge, "n1");
+    const parts = (mesh.cluster.attempt(merge).inputs ?? []).flatMap((input) => input.parts);
+    return parts.flatMap(({ job, rerunAs }) => (rerunAs ? [[job, rerunAs]] : []));
+  }
+
+  it.each([1, 0])("give way to those of a task's rerun, after exit code %i", async (exitCode) => {
+    const array = await endedArray([0, exitCode]);
+    const again = await mesh.rerun(memberId(array, 1));
+    mesh.run(memberId(again, 1));
+    expect(await listReplaced([`after:${array}`, again])).toEqual([[memberId(array, 1), memberId(again, 1)]]);
+  });
+
+  it("give way if they come through another job", async () => {
+    const { train, score } = await evaluated();
+    const again = await endedRerun(train);
+    expect(await listReplaced([score, again])).toEqual([[train, again]]);
+  });
+
+  it("stay beside those of a failed rerun, and if the job names two whole runs that succeeded", async () => {
+    const { train, score } = await evaluated();
+    expect(await listReplaced([score, `after:${await endedRerun(train, 1)}`])).toEqual([]);
+    expect(await listReplaced([train, await endedRerun(train)])).toEqual([]);
+  });
+});

@@ -57,7 +57,10 @@ export async function replayTable<File extends { readonly changedAtMs: number }>
   /** The versions that a job gets after these writes. */
   const receive = async (seen: readonly Write[]): Promise<Omit<TableVersions<File>, "names">> => {
     const replaced = new Set([...new Set(seen.map((write) => had.get(write)))].flat());
-    const live = seen.filter((write) => !replaced.has(write));
+    const writers = new Set(seen.flatMap(({ file, part }) => (file ? (part.sidecar?.main ?? part.job) : [])));
+    const isRewritten = ({ part: { rerunAs } }: Write): boolean =>
+      rerunAs !== undefined && writers.has(rerunAs);
+    const live = seen.filter((write) => !replaced.has(write) && !isRewritten(write));
     const deletedAt = live.findLast(({ file }) => file === undefined)?.position ?? 0;
     const files = live.filter(({ file, position }) => file !== undefined && position >= deletedAt);
     const timeOf = ({ file }: Write): number => (file as File).changedAtMs;
