@@ -67,6 +67,8 @@ it.each([
   ["best.pt@10 mark@11 best.pt@20", "best.pt"],
   ["final.pt@10 mark@11 final.pt@20", "final.pt"],
   ["best.pt@10 step.json@10.5 mark@11 best.pt@20", "best.pt"],
+  ["best.pt@10 state.pkl@10.5 mark@11 best.pt@20", "best.pt"],
+  ["best.pt@10 state.pkl@10.5 mark@11 state.pkl@15 mark@16 best.pt@20", "best.pt"],
   ["step.json@9.5 best.pt@10 mark@11 step.json@20", "step.json"],
   ["vocab.pkl@1 best.pt@10 mark@11 best.pt@20", "best.pt"],
   ["state.pkl@9.5 best.pt@10 mark@11 state.pkl@20", "state.pkl"],
@@ -76,8 +78,9 @@ it.each([
 
 it.each([
   "adapter.bin@10 mark@11 best.pt@15 adapter.bin@15.1 mark@15.2 best.pt@19",
-  "best.pt@9 adapter.bin@10 mark@11 best.pt@15",
-  "adapter.bin@10 final.pt@10.5 mark@11 final.pt@15",
+  "adapter.bin@5 mark@6 best.pt@9 adapter.bin@9.1 mark@9.2 best.pt@15 adapter.bin@15.1 mark@15.2 best.pt@19",
+  "best.pt@1 adapter.bin@10 mark@11 best.pt@15",
+  "adapter.bin@5 mark@6 adapter.bin@10 final.pt@10.5 mark@11 final.pt@15",
 ])("large best or final weights begin no save beside a tiny one: %s", (script) => {
   expect(findBeginning(script)).toBeUndefined();
   expect(findBeginning(`${script} adapter.bin@20`)).toBe("adapter.bin");

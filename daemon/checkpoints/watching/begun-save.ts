@@ -184,6 +184,7 @@ export class BegunSave {
       [...certain, ...this.#gone.values()],
       this.#last.declaredAt,
       this.#stepNames,
+      this.#last.names ?? [],
     );
     const writtenNames = new Set(certain.map(({ entry }) => toSaveName(entry.path)));
     this.#stepNames = this.#stepNames.difference(writtenNames).union(new Set(stepNames));

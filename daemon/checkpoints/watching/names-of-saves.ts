@@ -41,19 +41,30 @@ export function isWeights(entry: Write["entry"]): boolean {
  *
  * @param since the time of the mark before, or of the start
  * @param knownStepNames beside weights, they belong to no save, however late they were written
+ * @param lastNames those of the save before
  */
 export function findSave<W extends Write>(
   writes: readonly W[],
   since: number,
   knownStepNames: ReadonlySet<string> = new Set(),
+  lastNames: readonly SaveName[] = [],
 ): Split<W> {
   const isResult = ({ entry }: Write): boolean => RESULT.test(entry.path);
   const isEarly = (at: number, begunAt: number): boolean => at - since <= EARLY_SHARE * (begunAt - since);
   const written = writes.filter(({ entry }) => isWeights(entry));
   const resultsAt = findFirst(written.filter(isResult));
-  // A vocabulary from long before the best weights is no sign of another kind of save.
+  const comparable = new Set(keepLarge(written, ({ entry }) => entry.size));
+  // A scaler is no sign of another kind of save, as long as each save has had the best weights with it.
+  const goesWithResults = (write: W): boolean =>
+    !comparable.has(write) &&
+    write.entry.size < NO_SAVE_BYTES_MAX &&
+    !lacksResults(lastNames) &&
+    !isEarly(resultsAt, write.lastAt);
+  // Nor is a vocabulary from long before them.
   const hasOtherWeights = written.some(
-    (write) => !isResult(write) && (resultsAt === Infinity || !isEarly(write.lastAt, resultsAt)),
+    (write) =>
+      !isResult(write) &&
+      (resultsAt === Infinity || !(goesWithResults(write) || isEarly(write.lastAt, resultsAt))),
   );
   const candidates = writes.filter(
     (write) => !BYPRODUCT.test(write.entry.path) && !(hasOtherWeights && isResult(write)),
@@ -89,6 +100,12 @@ export function findSave<W extends Write>(
     stepNames: step.map(([name]) => name),
     doubtful: save.flatMap(([, alike]) => alike).filter(({ firstAt }) => firstAt < begunAt - QUIET_MS),
   };
+}
+
+/** Whether the save has weights, and none of them is `best` or `final`. */
+function lacksResults(names: readonly SaveName[]): boolean {
+  const weights = listMainNames(names.filter(([, count]) => count > 0)).filter((name) => WEIGHTS.test(name));
+  return weights.length > 0 && !weights.some((name) => RESULT.test(name));
 }
 
 function findFirst(writes: readonly Write[]): number {

@@ -111,6 +111,18 @@ it.each([[[]], [["state.pkl"]]])(
   },
 );
 
+it("restores no half of a save whose best weights are several files, beside a tiny pickle", () => {
+  using gang = new TestGang(1);
+  for (const step of ["1", "2"]) {
+    for (const name of ["best_model.pt", "best_optim.pt"]) gang.write(0, name, step.repeat(2e6));
+    gang.write(0, "state.pkl", step);
+    gang.mark(0);
+    expect(gang.pass(0)).toBe(true);
+  }
+  gang.write(0, "best_model.pt", "3".repeat(2e6));
+  expect(gang.observe(0).save).toMatchObject({ isBegun: true, begunPath: "best_model.pt" });
+});
+
 it("takes weights for cut off if their writer has gone, and only logs follow", async () => {
   using gang = afterFirstSave();
   gang.pids = [process.pid];
