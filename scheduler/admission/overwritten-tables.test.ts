@@ -27,6 +27,7 @@ function submit(command: string, properties: object = {}, stored: Partial<JobSpe
 it.each([
   "python3 train.py >train.log 2>&1",
   "python3 train.py >/dev/null",
+  "python3 score.py scores.csv >&2",
   "python3 score.py >>scores.csv",
   "python3 score.py >scores-$GPUMESH_NODE_INDEX.csv",
   'python3 score.py >"out/$(hostname).csv"',
@@ -70,6 +71,7 @@ it.each([
   "mkdir -p out && python3 score.py | sort 1>./out/scores.tsv",
   "for part in a b; do python3 score.py $part; done >|scores.jsonl",
   "python3 score.py &>scores.csv",
+  "python3 score.py >& scores.csv",
   `timeout 1h bash -c '${SCORE}'`,
 ])("refuses %s, and names the ways out", (command) => {
   expect(submit(command)).toMatch(/scores\.\w+ on each node.*--no-shared.*--shared/);

@@ -13,7 +13,7 @@ import type { JobSpec } from "../../model/job/job.ts";
 import { locatePath } from "../../model/job/locate-path.ts";
 import { shellWord } from "../../model/text/shell-word.ts";
 
-const TRUNCATING: ReadonlySet<string> = new Set([">", ">|", "&>"]);
+const TRUNCATING: ReadonlySet<string> = new Set([">", ">|", "&>", ">&"]);
 const FIXED: ReadonlySet<SyntaxNode["type"]> = new Set(["Word", "Literal", "SingleQuoted", "DoubleQuoted"]);
 
 /** For a job that has a shared folder without asking for one. The ranks of a launcher mostly leave their output to one of them. */
