@@ -110,7 +110,7 @@ it.each([true, false])(
     const warnings = afterRestart({ isRead });
     expect(warnings).toContain("results, 'my data'");
     expect(warnings).toContain("gpumesh job rerun 1 --resume -- COMMAND");
-    expect(warnings).not.toContain("--resume-args");
+    expect(warnings.includes("--resume-args")).toBe(!isRead);
   },
 );
 

@@ -155,9 +155,7 @@ function describeUnread(job: JobRecord): string {
   // A node reports the unread checkpoint just before the exit code, which decides the advice.
   if (!isTerminal(state) && !hasSavedSince(job)) return fact;
   if (state.kind === "failed" && !hasSavedSince(job))
-    return describeFoundFiles(job) === ""
-      ? "the job failed before it read the restored checkpoint: if the program loads that only with a flag, give the flag in --resume-args"
-      : "";
+    return "the job failed before it read the restored checkpoint: if the program loads that only with a flag, give the flag in --resume-args";
   const cure =
     spec.resumeArgs === undefined
       ? "make it load its last save, and pass any flag for that with --resume-args"
