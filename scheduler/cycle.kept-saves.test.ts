@@ -79,17 +79,6 @@ it.each([{}, { isOnlyBeside: true as const }])(
   },
 );
 
-it("a job whose save on notice misses its directory is told of its loss, and is then spared", () => {
-  const { pool, training } = contest({ ...ON_COPY, ...ON_NOTICE }, "notice");
-  pool.after(0, "stay");
-  pool.save(training, { onNotice: true, isPreparation: true });
-  pool.stop(training);
-  expect(pool.job(training).state).toMatchObject({
-    because: expect.stringMatching(/was lost.*nothing in out/),
-  });
-  expect(whyNeverPreempted(pool.job(training), pool.now)).toMatch(/saved nothing/);
-});
-
 it("a job that has only unpacked its data is not told that it resumes from a snapshot", () => {
   const { pool, training } = contest({ ...ON_COPY, ...ONLY_DIRECTORY }, "snapshot", { priority: "high" });
   pool.save(training, { isPreparation: true, snapshot: { generation: 2, kind: "quiet" } });
@@ -101,7 +90,7 @@ it("a job that has only unpacked its data is not told that it resumes from a sna
 
 it("a job that saves on notice is preempted, although it has only unpacked its data so far", () => {
   const { pool, training } = contest({ ...ON_COPY, ...ON_NOTICE }, "notice");
-  pool.save(training, { isPreparation: true, snapshot: { generation: 2, kind: "quiet" } });
+  pool.save(training, { isOnlyBeside: true, snapshot: { generation: 2, kind: "quiet" } });
   pool.after(0);
   expect(pool.stops).toHaveLength(1);
 });

@@ -111,13 +111,9 @@ function describeLoss(job: JobRecord, preempted: Stop): string {
   return `it resumes from the last ${event} ${folder}, at ${formatInstant(newest.at)}, which may hold all its work; the loss is unknown, because ${undeclared} (to declare one, touch $GPUMESH_CHECKPOINT_MARK after it)`;
 }
 
-function describeDroppedSaves({ spec, state }: JobRecord, { at }: Stop): string {
+function describeDroppedSaves({ state }: JobRecord, { at }: Stop): string {
   const startedAt = (state.kind === "terminating" ? state.startedAt : null) ?? at;
-  const cause =
-    spec.checkpoint === undefined
-      ? "it has no checkpoint directory"
-      : `it has saved nothing in ${spec.checkpoint.path}`;
-  return `all ${span(at - startedAt)} of its work was lost unless it saves on other storage, because ${cause} (name the folder of its saves with --checkpoint)`;
+  return `all ${span(at - startedAt)} of its work was lost unless it saves on other storage, because it has no checkpoint directory (name the folder of its saves with --checkpoint)`;
 }
 
 /** The reservation to which a job moves for consolidation, or returns after a test, while it leaves its nodes. */

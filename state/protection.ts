@@ -162,10 +162,7 @@ export function whyNeverPreempted(job: JobRecord, now: number): string | null {
 }
 
 function whySavesDropped(job: JobRecord): string | null {
-  if (!dropsSaves(job)) return null;
-  return job.spec.checkpoint === undefined
-    ? "would restart without its saves, because it has no --checkpoint"
-    : "has saved nothing in its checkpoint directory";
+  return dropsSaves(job) ? "would restart without its saves, because it has no --checkpoint" : null;
 }
 
 function whyAlwaysRefused(job: JobRecord, now: number): string | null {

@@ -7,7 +7,6 @@ import { isMarked, type CheckpointRecord, type Marking } from "./checkpoint.ts";
 import { findFolderInPlace } from "./in-place.ts";
 import type { JobRecord, JobSpec } from "./job.ts";
 import { locatePath } from "./locate-path.ts";
-import { isDroppedAtRestart } from "./resumption.ts";
 import { declaresSaveOnNotice } from "./saves-on-notice.ts";
 
 /** A job is at its mark for this long. */
@@ -65,10 +64,7 @@ export function saysItResumes({ spec, steps, mark }: JobRecord): boolean {
  * gets only a checkpoint directory back. Nobody sees whether the program saves elsewhere.
  */
 export function dropsSaves(job: JobRecord): boolean {
-  const { spec, steps } = job;
-  if (spec.checkpoint === undefined) return saysItResumes(job) && findFolderInPlace(spec) === null;
-  const declared = steps?.findLast(isDeclared);
-  return declared !== undefined && isDroppedAtRestart(declared);
+  return job.spec.checkpoint === undefined && saysItResumes(job) && findFolderInPlace(job.spec) === null;
 }
 
 /** Whether the job file promises a save at SIGTERM, or the mark file. */

@@ -23,6 +23,9 @@ it.each([
   ["a batch script", () => admit('exec "$GPUMESH_DIR/slurm/batch" train.sh')],
   ["a detached shell", () => admit(`${DETACHED_SHELL_START}idle=0`)],
   ["a shell in a terminal", () => admit(`read -r why || why="${SHELL_UNUSED}"`)],
+  ["a job that saves on notice", () => admit("python train.py", { savesOnNotice: true })],
+  ["a job with onPreempt", () => admit("python train.py", { onPreempt: "./save" })],
+  ["a rerun that adds that promise", () => admit("train", { ...admit("train"), savesOnNotice: true })],
   ["the rerun of a job of 0.9.0", () => admit("python train.py", { keepsCopy: true })],
   ["a job in a mesh whose upgrade is not finished", () => admit("python train.py", {}, 10)],
 ])("%s keeps all its files from its start", (_, make) => {

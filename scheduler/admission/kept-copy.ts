@@ -11,5 +11,7 @@ export function withKeptCopy(view: StateView, asked: JobSpec): JobSpec {
   if (spec.checkpoint === undefined || !hasCodeFolder(spec) || spec.items !== undefined) return spec;
   // A rerun comes with the decision for its earlier job.
   const isFresh = keepsCopy ? restartsFresh : formatOf(view) >= 11 && !isBatchScript(spec) && !isShell(spec);
-  return { ...spec, keepsCopy: true, ...(isFresh && { restartsFresh: true }) };
+  // Its save at a stop may be the first, and lie beside the directory.
+  const savesAtStop = spec.savesOnNotice === true || spec.onPreempt !== undefined;
+  return { ...spec, keepsCopy: true, ...(isFresh && !savesAtStop && { restartsFresh: true }) };
 }
