@@ -11,6 +11,9 @@ export const JOB_WARNING_KINDS = [
   "conflictingInputs",
   "numberedTables",
   "repeatedLines",
+  "freshCopy",
+  "partialCopy",
+  "deletedUploads",
 ] as const;
 
 export type JobWarningKind = (typeof JOB_WARNING_KINDS)[number];

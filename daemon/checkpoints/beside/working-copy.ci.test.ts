@@ -292,6 +292,11 @@ describe("a job that resumes from another", () => {
       expect(fs.readdirSync(gang.path(0, "../data"))).toEqual(["set"]);
     });
 
+    it("lists the uploads that it has deleted again", () => {
+      using gang = resume("data", (next) => put(next, "data/b"));
+      expect(gang.deleted).toEqual(["data/a", "data/deep/c"]);
+    });
+
     it("deletes only the old files of a folder that has a new one", () => {
       using gang = resume("data", (next) => put(next, "data/new"));
       expect(fs.readdirSync(gang.path(0, "../data"))).toEqual(["new"]);

@@ -91,13 +91,14 @@ export class WorkingCopy {
 
   /**
    * Notes the files that the job has not written, and then lays the restored ones over them. Safe to repeat.
+   * Returns the paths that this call has deleted.
    *
    * @param base the attempt's first generation, with the entries from `takeOut`
    */
-  begin(base: StoredTree): void {
+  begin(base: StoredTree): readonly string[] {
     const { files } = this;
     files?.begin();
-    if (!this.#restore.isPending || base.id === null) return;
+    if (!this.#restore.isPending || base.id === null) return [];
     const all = [...base.entries<LiveEntry>(base.id)];
     const waiting = all.filter(({ path }) => isBeside(path));
     this.#restore.layOver(waiting.filter((entry) => entry.signature === ""));
@@ -112,6 +113,7 @@ export class WorkingCopy {
     });
     base.writeManifest([...all.filter(({ path }) => !isBeside(path)), ...placed]);
     this.#restore.end();
+    return waiting.flatMap(({ path, isRemoved }) => (isRemoved && parseBeside(path)?.path) || []);
   }
 }
 

@@ -16,6 +16,8 @@ import type { Coverage } from "../../artifacts/results/coverage.ts";
 import { PLACED } from "../../artifacts/trees/placed-blocks.ts";
 import { toFailure } from "../../buckets/bucket-client.ts";
 import { isDamage, isDiskFull } from "../../artifacts/streams/transfers.ts";
+import { warnJob } from "../../mesh/warn-job.ts";
+import { describeDeletedUploads } from "../beside/deleted-uploads.ts";
 import { findKeptCopy } from "../beside/kept-copy.ts";
 import { reportCheckpoint } from "../report-checkpoint.ts";
 import { REUSED_BYTES_MIN } from "./restore-directory.ts";
@@ -63,7 +65,9 @@ export class CheckpointRestore {
 
   async restoreBeside(place: CheckpointLocation, signal: AbortSignal): Promise<Readiness> {
     try {
-      if (findKeptCopy(place) !== null) await this.#open(place).restoreBeside(signal);
+      if (findKeptCopy(place) === null) return READY;
+      const text = describeDeletedUploads(place.entry, await this.#open(place).restoreBeside(signal));
+      if (text !== null) await warnJob(this.#options, place.entry, "deletedUploads", text);
       return READY;
     } catch (error) {
       signal.throwIfAborted();

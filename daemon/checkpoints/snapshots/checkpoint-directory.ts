@@ -348,9 +348,9 @@ export class CheckpointDirectory {
     base.create().writeManifest([entries, beside].values().flatMap((some) => some));
   }
 
-  /** As in `JobCheckpoints`. */
-  restoreBeside(): void {
-    this.#copy?.begin(this.#tree(RESTORED));
+  /** As in `JobCheckpoints`. Returns the paths that it has deleted. */
+  restoreBeside(): readonly string[] {
+    return this.#copy?.begin(this.#tree(RESTORED)) ?? [];
   }
 
   /** @param isFresh scans now, however long that takes */

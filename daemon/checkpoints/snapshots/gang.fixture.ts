@@ -39,6 +39,8 @@ export class TestGang implements Disposable {
   newest: string | null = null;
   /** Of the newest snapshot. */
   captures: readonly DirectoryCapture[] = [];
+  /** What the newest restore has deleted from the copy. */
+  deleted: readonly string[] = [];
   size: number;
   /** The checkpoint directory, in the copy. */
   directory = "out";
@@ -86,7 +88,7 @@ export class TestGang implements Disposable {
     for (const [index, node] of this.#nodes.entries())
       node.prepare(imports[index] ?? (id === null ? null : { id, hasNewCode }));
     this.#setUp(this);
-    for (const node of this.#nodes) node.restoreBeside();
+    this.deleted = this.#nodes.flatMap((node) => node.restoreBeside());
   }
 
   restartDaemons(): void {

@@ -175,7 +175,7 @@ export class WatchedDirectory {
     return this.#worker.call("prepare", { ...this.#directory, from }, context);
   }
 
-  restoreBeside(signal: AbortSignal): Promise<void> {
+  restoreBeside(signal: AbortSignal): Promise<readonly string[]> {
     return this.#worker.call("restoreBeside", this.#directory, { signal });
   }
 
