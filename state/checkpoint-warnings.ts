@@ -22,7 +22,6 @@ export function listCheckpointWarnings(view: Pick<StateView, "nodes">, job: JobR
   return [
     ...problems,
     describeFoundFiles(job),
-    describePartialCopy(job),
     describeSlowSave(job),
     describeShortNotice(view, job),
     ...ofFolder,
@@ -41,11 +40,6 @@ export function describeProblem(job: JobRecord): string {
   ]
     .filter(Boolean)
     .join("\n");
-}
-
-function describePartialCopy({ spec, steps }: JobRecord): string {
-  if (steps?.some(({ isPartial }) => isPartial) !== true) return "";
-  return `the job resumes without the files beside ${spec.checkpoint?.path}, because their only copy was on a lost node. If it needs them, cancel it, and resume job ${spec.resumes?.job} once that node is back`;
 }
 
 /** For a job whose command has failed soon after a restart, as `mkdir results` does. */

@@ -10,6 +10,7 @@ import {
   type Submission,
   type Wait,
 } from "../model/job/job.ts";
+import { whyOnlyPreparation } from "../model/job/resumption.ts";
 import { isReady } from "../model/job/server.ts";
 import type { Sweep } from "../model/job/sweep.ts";
 import { hasTooManyFailedItems, stateOfArray } from "./array-outcome.ts";
@@ -104,8 +105,10 @@ function findResumed(view: StateView, spec: JobSpec): readonly Dependency[] {
 /** A job that could only fail at its start must not wait for nodes, or preempt others. */
 function whyNothingToResume(view: StateView, { resumes }: JobSpec): string | undefined {
   const source = resumes?.isAwaited && view.job(resumes.job);
-  if (!source || !isTerminal(source.state) || source.steps !== undefined) return undefined;
-  return `job ${source.id}, which it was to resume, ended with no checkpoint`;
+  if (!source || !isTerminal(source.state)) return undefined;
+  if (source.steps === undefined) return `job ${source.id}, which it was to resume, ended with no checkpoint`;
+  const why = whyOnlyPreparation(source);
+  return why === null ? undefined : `it cannot resume: ${why}`;
 }
 
 function withWaits(waitsFor: readonly Wait[]): { readonly waitsFor?: readonly Wait[] } {

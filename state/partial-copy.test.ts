@@ -3,7 +3,7 @@ import { nodeId } from "../model/ids.ts";
 import { decideDeletion } from "./artifacts/gate.ts";
 import { CatalogueLookup } from "./artifacts/lookup.ts";
 import { keepsContent } from "./artifacts/plan.fixture.ts";
-import { listCheckpointWarnings } from "./checkpoint-warnings.ts";
+import { listWarnings } from "./job-warnings.ts";
 import { chooseCheckpoint } from "./resume-choice.ts";
 import { runningJob } from "./testing/checkpoint.fixture.ts";
 
@@ -63,7 +63,7 @@ it("a resume takes the whole checkpoint while its node is there, and waits for t
   const { cluster, chosen, resume } = training("1a");
   const next = resume();
   cluster.lose("dev1");
-  expect([chosen(next), listCheckpointWarnings(cluster.state, cluster.job(next))]).toEqual(["1", []]);
+  expect([chosen(next), listWarnings(cluster.state, cluster.job(next))]).toEqual(["1", []]);
 });
 
 it("a resume prefers an older whole checkpoint to a partial copy", () => {
@@ -77,7 +77,8 @@ it("a resume takes the newest partial copy if no whole save is left, and says wh
   cluster.lose("dev1");
   const next = resume();
   expect(chosen(next)).toBe("b");
-  expect(listCheckpointWarnings(cluster.state, cluster.job(next))).toEqual([
+  cluster.run(next, "dev2");
+  expect(listWarnings(cluster.state, cluster.job(next))).toEqual([
     expect.stringContaining("without the files beside out"),
   ]);
 });

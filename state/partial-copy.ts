@@ -1,6 +1,7 @@
 /** A partial copy has a checkpoint's directory without the files beside it. Only a job that resumes another begins from one. */
 import type { CheckpointRecord } from "../model/job/checkpoint.ts";
 import { isDeclared } from "../model/job/declared-saves.ts";
+import type { JobSpec } from "../model/job/job.ts";
 import { classifySave } from "../model/job/saves.ts";
 import { locatedCheckpoint } from "./artifacts/holders.ts";
 import { isUsable } from "./resume-choice.ts";
@@ -24,4 +25,9 @@ export function choosePartialCopy(
   if (partial === undefined || steps.some((step, at) => isBetter(step, at) && isThere(step)))
     return undefined;
   return { ...partial, isPartial: true };
+}
+
+/** The warning for a job that begins from one. */
+export function describePartialCopy({ checkpoint, resumes }: JobSpec): string {
+  return `the job resumes without the files beside ${checkpoint?.path}, because their only copy was on a lost node. If it needs them, cancel it, and resume job ${resumes?.job} once that node is back`;
 }

@@ -65,9 +65,9 @@ it.each<[readonly Label[][], string | undefined]>([
   expect([chosen(), inherited()]).toEqual([name, name]);
 });
 
-it("a restart gets no preparation, but a job that is told to resume does", () => {
+it("neither a restart nor a job that is told to resume gets a preparation", () => {
   const { chosen, inherited } = withSnapshots(["preparation"], ["preparation"]);
-  expect([chosen(), inherited()]).toEqual([undefined, "preparation 2.1"]);
+  expect([chosen(), inherited()]).toEqual([undefined, undefined]);
   expect(withSnapshots(["preparation", "guess"]).chosen()).toBe("guess 1.2");
 });
 

@@ -5,11 +5,12 @@ import { indexesOf, indexesOutside, type IndexSet } from "../model/index-set.ts"
 import type { CheckpointRecord } from "../model/job/checkpoint.ts";
 import { memberId } from "../model/job/job-array.ts";
 import { isLive, isTerminal, type JobRecord, type JobSpec } from "../model/job/job.ts";
+import { isUnfinishedPreparation, whyOnlyPreparation } from "../model/job/resumption.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import { awaitsReports, listUnreported } from "./artifacts/awaited-reports.ts";
 import { retainedUntil } from "./artifacts/retention.ts";
 import type { StateView } from "./state-view.ts";
-import { choosePartialCopy } from "./partial-copy.ts";
+import { choosePartialCopy, describePartialCopy } from "./partial-copy.ts";
 import { listCandidates } from "./resume-choice.ts";
 
 type Resumes = NonNullable<JobSpec["resumes"]>;
@@ -32,9 +33,17 @@ export function missingSource(view: StateView, spec: JobSpec, at: number, indexe
 export function inheritedCheckpoints(view: StateView, { resumes }: JobSpec): Pick<JobRecord, "steps"> {
   const job = resumes && view.job(resumes.job);
   if (job?.steps === undefined) return {};
-  const steps = listCandidates(job, resumes?.attempt).map(inherit);
+  const steps = listCandidates(job, resumes?.attempt)
+    .filter((step) => !isUnfinishedPreparation(step))
+    .map(inherit);
   const partial = choosePartialCopy(view, steps);
   return { steps: partial ? [partial] : steps };
+}
+
+/** For the submit of a job; undefined unless it gets a partial copy. */
+export function warnOfPartialCopy(view: StateView, spec: JobSpec): string | undefined {
+  const isPartial = !spec.resumes?.isAwaited && inheritedCheckpoints(view, spec).steps?.[0]?.isPartial;
+  return isPartial ? describePartialCopy(spec) : undefined;
 }
 
 function inherit(checkpoint: CheckpointRecord): CheckpointRecord {
@@ -65,7 +74,7 @@ export function whyNoCheckpoint(view: StateView, { job: id, attempt }: Resumes, 
       : noAttempt;
   if (at >= retainedUntil(view, job))
     return `the checkpoint of job ${id} expired at ${formatInstant(retainedUntil(view, job))}; ${fromScratch}`;
-  return null;
+  return whyOnlyPreparation(job);
 }
 
 /** Why the job, or these tasks of an array, cannot wait for a checkpoint; null if they can. */

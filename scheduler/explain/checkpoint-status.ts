@@ -4,7 +4,7 @@ import { bucketUrl } from "../../model/job/export.ts";
 import { isTerminal, type JobRecord } from "../../model/job/job.ts";
 import { declaredTime, isDeclared, isOnSharedStorage } from "../../model/job/declared-saves.ts";
 import { NO_EXPIRY } from "../../model/job/retention.ts";
-import { isDroppedAtRestart } from "../../model/job/resumption.ts";
+import { isDroppedAtRestart, isUnfinishedPreparation } from "../../model/job/resumption.ts";
 import { formatInstant } from "../../model/text/instant.ts";
 import { retainedUntil } from "../../state/artifacts/retention.ts";
 import type { StateView } from "../../state/state-view.ts";
@@ -49,6 +49,11 @@ export function checkpointStatus(view: StateView, job: JobRecord, now: number): 
   const reported =
     savedAt === undefined ? "" : `; it reported a save of its own at ${formatInstant(savedAt)}`;
   if (newest === undefined) return { ...common, whyNone: whyNone(job) + reported };
+  if (isUnfinishedPreparation(newest))
+    return {
+      ...common,
+      whyNone: `the job has written no file in ${common.directory}, so a restart gets a fresh copy; if the program continues from its other files, use --checkpoint .`,
+    };
   const split = newest.gang?.split;
   if (split !== undefined)
     return {

@@ -28,6 +28,7 @@ import { allowsName, kindOf, suits } from "../nodes/node-kind.ts";
 import { nextAttempt } from "../numbering.ts";
 import { APPLIED, stale } from "../refusal.ts";
 import { reservedForOthers } from "../reservation.ts";
+import { withRestartWarning } from "../restart-warnings.ts";
 import { chooseCheckpoint } from "../resume-choice.ts";
 import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
@@ -84,7 +85,8 @@ export function placeGang(state: State, command: PlaceGang, index: number): Appl
     attempt: Object.assign(makeAttempt(state, gang, command, index), ofWhole),
   }));
   for (const { job: one, attempt } of linkAttempts(state, placed)) {
-    moveJob(state, { ...one, attempts: command.attempt, state: { kind: "starting", attempt } });
+    const warned = withRestartWarning(one, attempt);
+    moveJob(state, { ...warned, attempts: command.attempt, state: { kind: "starting", attempt } });
     const nodes = attempt.parts.map(({ node }) => node);
     endIdleTime(state, nodes, command.at);
   }

@@ -47,6 +47,7 @@ import { defined } from "../../../model/defined.ts";
 import { warnNewJobOfStop } from "../../../scheduler/explain/planned-stops.ts";
 import { adviseDeclaringSaves } from "../../../scheduler/explain/undeclared-saves.ts";
 import { warnOfSeparateFolders } from "../../../scheduler/admission/sharing.ts";
+import { warnOfPartialCopy } from "../../../state/source-jobs.ts";
 import { joinWarnings } from "./warnings.ts";
 import { SourcePinner } from "./data-sources.ts";
 import { parseJobSource } from "../../../model/data/job-source.ts";
@@ -170,7 +171,10 @@ async function submitAll(
       const ofStop = warnNewJobOfStop(view, spec, user.name, context.now());
       const ofFolders = warnOfSeparateFolders(spec);
       const ofSaves = adviseDeclaringSaves(view, spec);
-      warnings.set(job, joinWarnings(warning, ofFolders, ofExport, ofSaves, ofStop));
+      warnings.set(
+        job,
+        joinWarnings(warning, warnOfPartialCopy(view, spec), ofFolders, ofExport, ofSaves, ofStop),
+      );
     }
     const sourcesFirst = resolveNames(submitted).keys();
     await Promise.all(

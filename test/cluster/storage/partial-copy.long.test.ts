@@ -53,7 +53,7 @@ it("a save outlives its node, although the data beside it do not fit on the othe
     failFast: false,
     resumeFrom: String(job),
   });
-  const { checkpoint } = await mesh.succeeded(next);
+  const { warning } = await mesh.succeeded(next);
   expect(await mesh.log(next)).toContain("step 15, beside: 0");
-  expect(checkpoint?.problem).toContain("without the files beside out");
+  expect(warning).toContain("without the files beside out");
 }, 240_000);

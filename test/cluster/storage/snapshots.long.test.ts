@@ -83,11 +83,11 @@ it("restarts on a fresh copy before the first save, and keeps the files beside t
      [ $GPUMESH_ATTEMPT != 2 ] || echo 1 >out/model
      [ $GPUMESH_ATTEMPT = 3 ] || await end`,
   );
-  for (const bytes of [2, 4]) {
-    await untilBytes(id, bytes);
-    await mesh.client.requeueJob(id);
-  }
-  await mesh.succeeded(id);
+  await mesh.until(async () => (await checkpoint(id)).whyNone.includes("fresh copy"), "a first snapshot");
+  await mesh.client.requeueJob(id);
+  await untilBytes(id, 4);
+  await mesh.client.requeueJob(id);
+  expect((await mesh.succeeded(id)).warning).toContain("starts over");
   expect(await mesh.log(id)).toBe("0\n1\n");
 });
 
