@@ -48,6 +48,7 @@ import { sealVariables } from "./job-secrets.ts";
 import { checkFailureLimit, checkTakesItems } from "./map-items.ts";
 import { warnOfSeparateFolders } from "../../../scheduler/admission/sharing.ts";
 import { checkMayReplace } from "./waiting-resume.ts";
+import { warnOfPartialCopy } from "../../../state/source-jobs.ts";
 import { joinWarnings } from "./warnings.ts";
 import { queue } from "./submit-calls.ts";
 import { whyNotWhole } from "../../../state/components.ts";
@@ -255,6 +256,7 @@ async function rerun(
     warnOfLeftSweep(earlier),
     warnOfFollowed(noted, followed),
     warnOfKeptCounts(unchanged, spec),
+    warnOfPartialCopy(store.view(), job.spec),
     ofFolders,
     ofExport,
     ofStop,

@@ -95,7 +95,7 @@ it("a job that has succeeded passes its files on, although its directory is empt
   expect(mesh.train(await mesh.submit({ ...OUT, resumeFrom: first }))).toBe("1.1.2");
 });
 
-it.each(["submit"])("a %s from a partial copy warns at once, and for good", async (way) => {
+it.each(["submit", "rerun"])("a %s from a partial copy warns at once, and for good", async (way) => {
   const first = await start({ parts: tree("1", "n1"), directoryParts: tree("a", "n1", "n2") });
   end(first, 1);
   mesh.cluster.lose("n1");
