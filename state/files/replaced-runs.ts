@@ -25,7 +25,7 @@ export function mapReplacedRuns(
     (job) => `${job.spec.rerunOf ?? findArray(job)} ${job.spec.member?.index}`,
   );
   for (const runs of byWork.values()) {
-    const rerun = runs.findLast(hasSucceeded) ?? (runs.at(-1) as JobSummary);
+    const rerun = runs.reduce((kept, next) => (hasSucceeded(kept) && !hasSucceeded(next) ? kept : next));
     for (const old of runs.filter(({ id }) => id < rerun.id)) {
       const areNamed = named.has(findArray(old)) && named.has(findArray(rerun));
       if (!(areNamed && hasSucceeded(old) && count(rerun) >= count(old))) replaced.set(old.id, rerun.id);

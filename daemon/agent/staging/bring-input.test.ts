@@ -474,7 +474,7 @@ describe("tables", () => {
   it("takes a rerun's version in place of that of its earlier run, whose other tables stay", async () => {
     const old = await leave(10, [`${write("old")}; ${write("kept", "s.csv")}`]);
     const rerun = await leave(20, [write("new")], missing(0));
-    const parts = old.parts.map((part) => ({ ...part, rerunAs: rerun.parts[0].job }));
+    const parts = old.parts.map((part) => ({ ...part, rerunAs: rerun.job }));
     await bringAll({ ...old, parts }, rerun);
     expect(showFiles()).toBe("r.csv:new s.csv:kept");
   });

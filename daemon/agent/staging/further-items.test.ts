@@ -30,13 +30,13 @@ function nodeOf(over: string | undefined, names: readonly string[]) {
   const items = { content: { id: "items", bytes: stored.length }, count: names.length, batch: 1, over };
 
   /** Prepares a task whose chain brings these files. */
-  function prepare(brought: readonly string[], index = 0, more = {}) {
+  function prepare(brought: readonly string[], index = 0, more = {}, writtenBy: Record<string, number> = {}) {
     const dir = temporaryFolder();
     const storage: JobStorage = {
       ...fullStorage,
       findFurtherItems: (...args) => batches.findFurther(...args),
       async bringInput({ folder, writers }) {
-        for (const path of brought) writers?.set(path, more.writers?.[path] ?? 1);
+        for (const path of brought) writers?.set(path, writtenBy[path] ?? 1);
         for (const path of brought.map((one) => join(folder, one))) {
           mkdirSync(dirname(path), { recursive: true });
           writeFileSync(path, "new");
@@ -102,6 +102,10 @@ it("a map with --order-only keeps to its own items among the files of --inputs-f
 it("names the jobs that have written the further items", async () => {
   const { prepare } = nodeOf("shards/*.txt", SHARDS);
   const writers = { "shards/3.txt": 7, "shards/4.txt": 8 };
-  const { reason } = await prepare(["model.pt", ...Object.keys(writers)], 0, { writers });
-  expect(reason).toMatch(/files get 7 shards --to \.\/ --force, and likewise from job 8\..*--inputs-from 1$/);
+  expect(await prepare(["model.pt", ...Object.keys(writers)], 0, {}, writers)).toHaveProperty(
+    "reason",
+    expect.stringMatching(
+      /files get 7 shards --to \.\/ --force, and likewise from job 8\..*--inputs-from 1$/,
+    ),
+  );
 });

@@ -1,5 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import type { JobId } from "../../../model/ids.ts";
+import { isLive } from "../../../model/job/job.ts";
 import { endOf } from "../../../state/dependencies.ts";
 import type { StateView } from "../../../state/state-view.ts";
 import { CallError } from "../../mesh/call-error.ts";
@@ -8,7 +9,7 @@ import { CallError } from "../../mesh/call-error.ts";
 export function checkMayReplace(view: StateView, id: JobId): void {
   if (endOf(view, id) !== "open") return;
   const awaited = [id, view.job(id)?.spec.member?.array];
-  const waiting = [...view.arrays(), ...view.jobs.values()].find(
+  const waiting = [...view.arrays(), ...view.jobs.values().filter(isLive)].find(
     ({ id: other, spec: { resumes } }) =>
       resumes?.isAwaited && awaited.includes(resumes.job) && endOf(view, other) === "open",
   );
