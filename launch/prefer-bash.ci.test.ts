@@ -2,6 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { listMaskedValues } from "../model/secrets/masked-values.ts";
+import { Mask } from "../runtime/mask.ts";
 import { checkedLine } from "./fail-fast.ts";
 import { ALL_MACHINES, NEW_JOB, runLine, skipWithout } from "./run-line.fixture.ts";
 
@@ -55,9 +57,6 @@ describe("a command that is right in /bin/sh", () => {
     "TOKEN=hunter2 sh -c 'kill -KILL $$'",
     "TOKEN=hunter2 sh -c 'kill -SEGV $$'; :",
     "TOKEN=hunter2 (",
-    "(TOKEN=hunter2-long sh -c 'kill -KILL $$'; :); :",
-    "{ TOKEN=hunter2-long sh -c 'kill -KILL $$'; :; } & wait $!",
-    "f() { TOKEN=hunter2-long sh -c 'kill -KILL $$'; :; }; f & wait $!",
   ])("does not print its variables: %j", (script) => {
     const { status, stderr } = runLine(script);
     expect(status).not.toBe(0);
@@ -73,7 +72,7 @@ describe("a command that is right in /bin/sh", () => {
 it.for([
   'echo on >lr.txt; echo "$(<lr.txt)"',
   "mkdir -p runs/on && cd $_ && basename $PWD",
-  "echo on >a; PYTHONPATH=src/models true; (GPU=$gpu_number N=1 echo $(<a))",
+  'echo on >lr; run() { WANDB_MODE=disabled env echo "$(<lr)"; }; run',
   "mkdir on; cd $_; basename $PWD",
   "trap 'kill $(jobs -p)' EXIT; sleep 20 & echo on",
   "sleep 20 & echo on; kill %1",
@@ -83,6 +82,27 @@ it.for([
   "n=08; [ $((10#$n)) = 8 ] && echo on",
 ])("a command runs in bash, also if no syntax shows that it must: %j", (script) => {
   expect(runLine(script)).toMatchObject({ status: 0, stdout: "on\n" });
+});
+
+it.for([
+  "echo : >env.sh; source ./env.sh && TOKEN=hunter2-long CRASH; echo on",
+  "(cd . && env TOKEN=hunter2-long CRASH; :); :",
+  "TOKEN='hunter2 long' sh -c 'kill -USR1 $$'; :",
+  `f() { env "TOKEN=hunter2 long" CRASH; :; }; f & wait $!`,
+  "(TOKEN=hunter2-long$(echo   a) CRASH; :); :",
+  "(TOKEN=$'hunter2-long' CRASH; :); :",
+  "(env TOKEN=hunter2-long:~ CRASH; :); :",
+  "bash -c 'TOKEN=hunter2-long sh -c \"kill -KILL \\$\\$\"; exit'",
+  "source ./env.sh; TOKEN=hunter2-long train )",
+])("the value that bash prints in %j is masked for other users", (typed) => {
+  const commandLine = typed.replace("CRASH", () => "sh -c 'kill -KILL $$'");
+  const { stderr } = runLine(commandLine);
+  const { others } = listMaskedValues(
+    { environment: [], toolkit: { kind: "customToolkit", commandLine } },
+    () => [],
+  );
+  expect(stderr).toContain("hunter2");
+  expect(new Mask(others).text(stderr)).not.toContain("hunter2");
 });
 
 it("leaves a stored job, and one with detectBash: false, in /bin/sh", () => {

@@ -26,6 +26,9 @@ export function maskValue(value: string): string {
   return NUMBER.test(value) || new TextEncoder().encode(value).length < HIDDEN_BYTES_MIN ? value : STARS;
 }
 
+/** `typed` has the assignments that the edit masks, as they are written. */
+type Masking = Edit & { readonly typed: readonly string[] };
+
 /** Masks the values of assignments, also those of `export`, `env` and `bash -c`. A program's arguments stay. */
 export function maskAssignments(line: string): string {
   if (!line.includes("=")) return line;
@@ -40,6 +43,18 @@ export function maskAssignments(line: string): string {
 }
 
 /**
+ * The assignments that `maskAssignments` masks, as bash prints them at a syntax error or if a signal ends their program.
+ * They are cut where bash would spell them in its own way.
+ */
+export function listMaskedAssignments(line: string): readonly string[] {
+  if (!line.includes("=")) return [];
+  const tree = parseShell(line);
+  const found = nodesOf(tree).flatMap(listEdits);
+  const unparsed = tree.errors?.length ? (line.match(/\w+\+?=(?:"[^"]*"|'[^']*'|\S){8,}/g) ?? []) : [];
+  return [...found.flatMap(({ typed }) => typed), ...unparsed].flatMap((text) => text.split(/\$[('"]|\\\n/));
+}
+
+/**
  * For a text that has lost its line breaks or its end, so that any word with `=` may be an assignment. Where the end of a
  * value is not plain, the rest of the text goes too.
  */
@@ -51,16 +66,16 @@ export function maskUnparsed(text: string): string {
   );
 }
 
-function listEdits(node: SyntaxNode): readonly Edit[] {
+function listEdits(node: SyntaxNode): readonly Masking[] {
   if (node.type === "Command") return [...maskWords(node), ...maskScripts(node)];
   if (node.type !== "Assignment") return [];
   const { value, text } = node;
   const plain = value.type === "Word" ? value.value : text.slice(value.pos - node.pos);
-  return maskValue(plain) === plain ? [] : [{ pos: value.pos, end: node.end, text: STARS }];
+  return maskValue(plain) === plain ? [] : [{ pos: value.pos, end: node.end, text: STARS, typed: [text] }];
 }
 
 /** The words that the parser takes for arguments, although they set variables. */
-function maskWords(command: Command): readonly Edit[] {
+function maskWords(command: Command): readonly Masking[] {
   const words = command.name ? [command.name, ...command.args] : [];
   const call = callOf(command);
   const programAt = call.length - withoutWrappers(call).length;
@@ -77,14 +92,15 @@ function maskWords(command: Command): readonly Edit[] {
     }
     const value = text.slice(name.length);
     const isSet = word.type === "Word" && (isDeclared || isBeforeProgram || nth < programAt);
-    return isSet && maskValue(value) !== value ? { pos: word.pos, end: word.end, text: name + STARS } : [];
+    if (!isSet || maskValue(value) === value) return [];
+    return { pos: word.pos, end: word.end, text: name + STARS, typed: [word.text] };
   });
 }
 
 /** The script that the command gives to a shell: after `-c`, or as a here-document. */
-function maskScripts(command: Command): readonly Edit[] {
+function maskScripts(command: Command): readonly Masking[] {
   const call = callOf(command);
-  return call.flatMap((_, start): readonly Edit[] => {
+  return call.flatMap((_, start): readonly Masking[] => {
     const shell = readShellCall(call, start);
     if (shell === undefined) return [];
     const script = shell.hasScript ? command.args[shell.operandAt - 1] : undefined;
@@ -99,7 +115,7 @@ function maskScript(
   { pos, end }: SyntaxNode,
   script: string,
   write: (text: string) => string,
-): readonly Edit[] {
+): readonly Masking[] {
   const masked = maskAssignments(script);
-  return masked === script ? [] : [{ pos, end, text: write(masked) }];
+  return masked === script ? [] : [{ pos, end, text: write(masked), typed: listMaskedAssignments(script) }];
 }

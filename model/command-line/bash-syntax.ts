@@ -1,5 +1,4 @@
-import { maskValue } from "./assignments.ts";
-import { callOf, commandsOf, nodesOf, parseShell, type Command, type SyntaxNode } from "./shell-syntax.ts";
+import { callOf, nodesOf, parseShell, type SyntaxNode } from "./shell-syntax.ts";
 import { withoutWrappers } from "./wrappers.ts";
 
 /** "Shell Variables" in bash(1): those that bash sets by itself, and that commands read. */
@@ -36,8 +35,7 @@ export function hasBashSyntax(text: string): boolean {
 
 /**
  * Whether bash would spoil what a POSIX shell gets right: it keeps variables for itself, `time` is its keyword, and an alias
- * would not reach the lines of its group. bash would print a line with the values of its variables at a syntax error, and if
- * a signal ends a program in a subshell.
+ * would not reach the lines of its group. At a syntax error bash would print the line, with the values of its variables.
  *
  * @param variables the names of those that the text gets from outside
  */
@@ -48,25 +46,8 @@ export function needsPosixShell(text: string, variables: readonly string[]): boo
   return (
     Boolean(tree.errors?.length) ||
     nodes.some((node) => node.type === "Time" || callOf(node)[0] === "alias") ||
-    [...assigned, ...variables].some((name) => VARIABLE.test(name)) ||
-    nodes.flatMap(listSubshells).flatMap(commandsOf).some(hasMaskedValue)
+    [...assigned, ...variables].some((name) => VARIABLE.test(name))
   );
-}
-
-/** The node or its parts, where they may run in a subshell. Such a subshell is replaced by a simple command. */
-function listSubshells(node: SyntaxNode): readonly SyntaxNode[] {
-  if (["Subshell", "Function", "CommandExpansion"].includes(node.type)) return [node];
-  const background = node.type === "Statement" && node.background ? [node.command] : [];
-  const parts = node.type === "Pipeline" ? node.commands : background;
-  return parts.filter(({ type }) => type !== "Command" && type !== "Pipeline");
-}
-
-/** Whether a program gets a variable whose value other users must not see. A reference is printed as it is written. */
-function hasMaskedValue({ name, prefix }: Command): boolean {
-  const values = prefix.flatMap((one) =>
-    one.type === "Assignment" && one.value.type === "Word" ? one.value.value : [],
-  );
-  return name !== undefined && values.some((value) => !value.startsWith("$") && maskValue(value) !== value);
 }
 
 /** Of several values, `export` would keep only the last. */

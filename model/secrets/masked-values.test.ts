@@ -61,3 +61,11 @@ it("a short value of a name that ends in KEY withholds no file, also where a sto
     others: ["llama-3-8b"],
   });
 });
+
+it("an assignment in any line of a job is masked as a whole, so its value alone stays readable", () => {
+  const toolkit = { kind: "customToolkit", commandLine: "LR=0.1 DATA=/mnt/imagenet train model=resnet50_v2" };
+  const sidecars = [{ environment: [], toolkit, setup: "export INDEX=made-up-1; pip install a" }];
+  const { credentials, others } = listMaskedValues({ environment: [], toolkit, sidecars } as never, () => []);
+  expect(credentials).toEqual([]);
+  expect(new Set(others)).toEqual(new Set(["DATA=/mnt/imagenet", "INDEX=made-up-1"]));
+});

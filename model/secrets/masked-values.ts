@@ -1,3 +1,5 @@
+import { listMaskedAssignments } from "../command-line/assignments.ts";
+import { describeCommand } from "../job/describe-command.ts";
 import type { JobSpec, NamedValue } from "../job/job.ts";
 import { DOLLAR } from "../text/template.ts";
 import { looksLikeCredential } from "./credential-names.ts";
@@ -15,6 +17,7 @@ type Spec = Pick<
   JobSpec,
   "environment" | "secrets" | "container" | "volumes" | "export" | "resumeBucket" | "sidecars"
 >;
+type Program = Partial<Pick<JobSpec, "toolkit" | "setup" | "preparation" | "ready" | "onPreempt">>;
 
 /** Before a name of the submitter's shell, it names a secret that is there only to be masked. */
 export const MASKED_PREFIX = "MASKED_";
@@ -31,7 +34,10 @@ const PASSWORD_IN_URL = /:\/\/[^\s/:@]*:([^\s/@]+)@/g;
  *
  * @param valuesOf the values that a secret has had for the job
  */
-export function listMaskedValues(spec: Spec, valuesOf: (secret: Secret) => readonly string[]): MaskedValues {
+export function listMaskedValues(
+  spec: Spec & Program,
+  valuesOf: (secret: Secret) => readonly string[],
+): MaskedValues {
   const secrets = listAllSecrets(spec);
   const { credentials = [], rest = [] } = Object.groupBy(secrets, (secret) =>
     isCredential(secret, valuesOf(secret)) ? "credentials" : "rest",
@@ -58,8 +64,24 @@ export function listMaskedValues(spec: Spec, valuesOf: (secret: Secret) => reado
         .flatMap(valuesOf)
         .flatMap((value) => Array.from(value.matchAll(PASSWORD_IN_URL), ([, password = ""]) => password)),
     ],
-    others: chosen.flatMap(textsOf).filter((text) => !DECIMAL.test(text)),
+    others: [...chosen.flatMap(textsOf).filter((text) => !DECIMAL.test(text)), ...listTypedAssignments(spec)],
   };
+}
+
+/** Each is masked with its name, so that a path or a model's name stays readable where a program prints it. */
+export function listTypedAssignments(
+  spec: Program & Pick<JobSpec, "alternatives" | "sidecars">,
+): readonly string[] {
+  return [spec, ...(spec.alternatives ?? []), ...(spec.sidecars ?? [])]
+    .flatMap(({ toolkit, setup, preparation, ready, onPreempt }: Program) => [
+      toolkit && describeCommand(toolkit),
+      ...(toolkit?.kind === "tensorFlow" ? [toolkit.workerArguments, toolkit.serverArguments] : []),
+      setup,
+      preparation,
+      typeof ready === "object" ? ready.command : undefined,
+      onPreempt,
+    ])
+    .flatMap((line = "") => listMaskedAssignments(line));
 }
 
 /** A batch script's secret is masked only if it was given on purpose. So each plain variable of these names gets a copy that is. */

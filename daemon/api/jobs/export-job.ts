@@ -9,6 +9,7 @@ import { jobId } from "../../../model/ids.ts";
 import { toExportFile, type ExportTarget } from "../../../model/job/export.ts";
 import type { JobRecord } from "../../../model/job/job.ts";
 import { lookUpDefaults } from "../../../model/pool/pool-rules.ts";
+import { listTypedAssignments } from "../../../model/secrets/masked-values.ts";
 import { mayLookInto, type Principal } from "../../../model/users/principal.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { ownerOfJob } from "../../security/sealing.ts";
@@ -43,7 +44,8 @@ async function admitTarget(context: ApiContext, request: ExportJobRequest__Outpu
   const { requestId, spec, submittedBy } = await loadSample(storeOf(context), request.jobId);
   const hidden =
     (submittedBy !== by.name && (await mayHoldSecrets(storeOf(context), request.jobId, spec)) && "secrets") ||
-    (!mayLookInto(by, submittedBy) && spec.code && "uploaded files");
+    (!mayLookInto(by, submittedBy) &&
+      ((spec.code && "uploaded files") || (listTypedAssignments(spec).length > 0 && "masked values")));
   if (hidden)
     throw new CallError(
       status.PERMISSION_DENIED,

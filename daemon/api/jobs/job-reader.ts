@@ -8,7 +8,11 @@ import { mainId } from "../../../model/job/components.ts";
 import { memberId } from "../../../model/job/job-array.ts";
 import type { JobRecord, JobSpec, JobSummary } from "../../../model/job/job.ts";
 import { chooseFileRule, groupValues } from "../../../model/secrets/file-rule.ts";
-import { mayHaveMaskedValues, type MaskedValues } from "../../../model/secrets/masked-values.ts";
+import {
+  listTypedAssignments,
+  mayHaveMaskedValues,
+  type MaskedValues,
+} from "../../../model/secrets/masked-values.ts";
 import { mayLookInto, type Principal } from "../../../model/users/principal.ts";
 import { listSources } from "../../../state/files/chains.ts";
 import type { StateView } from "../../../state/state-view.ts";
@@ -20,6 +24,8 @@ import { freshStore, type ApiContext } from "../api-context.ts";
 import { askLeader } from "../middleware/ask-leader.ts";
 import type { Neighbours } from "./locate-files.ts";
 import { readMaskedFile, readUnlessSecret } from "./masked-output.ts";
+
+type ValuesOfJob = MaskedValues & Pick<JobRecord, "spec">;
 
 const NONE: MaskedValues = { credentials: [], others: [] };
 /** The call may wait behind other readers' files on its connection. The HTTPS port drops a reader after 30 s of silence. */
@@ -79,7 +85,12 @@ export async function getMaskedValues(context: ApiContext, job: number): Promise
 
 /** Includes the values of the jobs whose files it has got. Throws a CallError if one is lost. */
 export async function loadMaskedValues(store: Store, id: number): Promise<MaskedValues> {
-  const all: MaskedValues[] = [];
+  const all = await loadValuesByJob(store, id);
+  return { credentials: all.flatMap((one) => one.credentials), others: all.flatMap((one) => one.others) };
+}
+
+async function loadValuesByJob(store: Store, id: number): Promise<readonly ValuesOfJob[]> {
+  const all: ValuesOfJob[] = [];
   const asked = store.view().job(jobId(id));
   // The main component has the secrets of all.
   const whole = asked ? mainId(asked) : jobId(id);
@@ -92,7 +103,7 @@ export async function loadMaskedValues(store: Store, id: number): Promise<Masked
     const values = openMaskedValues(store.view(), job);
     if (values.lost !== undefined)
       throw cannotMask(id, job.submittedBy, `the mesh no longer has the value that ${values.lost} had`);
-    all.push(values);
+    all.push({ ...values, spec: job.spec });
     const { resumes, inputsFrom = [] } = job.spec;
     if (resumes !== undefined) ids.add(resumes.job);
     // Another user's files have come without that user's secrets.
@@ -109,12 +120,14 @@ export async function loadMaskedValues(store: Store, id: number): Promise<Masked
     );
     for (const source of wholes.values()) ids.add(source);
   }
-  return { credentials: all.flatMap((one) => one.credentials), others: all.flatMap((one) => one.others) };
+  return all;
 }
 
-/** Whether the job's files may hold secrets: its own, or those of a job whose files it has got. */
+/** Whether the job's files may hold secrets: its own, or those of a job whose files it has got. An assignment is none. */
 export async function mayHoldSecrets(store: Store, id: number, spec: JobSpec): Promise<boolean> {
-  return mayHaveMaskedValues(spec) || groupValues(await loadMaskedValues(store, id)).all.length > 0;
+  const hasSecrets = (one: ValuesOfJob): boolean =>
+    groupValues(one).all.length > listTypedAssignments(one.spec).length;
+  return mayHaveMaskedValues(spec) || (await loadValuesByJob(store, id)).some(hasSecrets);
 }
 
 /** The jobs of the same user whose folders this one reads, with any secrets in them. */

@@ -6,8 +6,9 @@ import { Admission } from "../../../scheduler/admission/admission.ts";
 import type { State } from "../../../state/state.ts";
 import { secretsOfJob } from "../../orders/open-secrets.ts";
 import { caller, contextOf, jobRequest, NOW, propose, storeOfMesh } from "../api.fixture.ts";
+import { exportJob } from "./export-job.ts";
 import { getJob } from "./job-calls.ts";
-import { loadMaskedValues } from "./job-reader.ts";
+import { loadMaskedValues, mayHoldSecrets } from "./job-reader.ts";
 import { applyChange, rerunJob } from "./resubmit-job.ts";
 import { noteSameSetups } from "./same-setups.ts";
 import { submitJob, submitJobs } from "./submit-calls.ts";
@@ -65,6 +66,21 @@ it("masks the secrets of all components in the output of each", async () => {
       new Set(["of-all", "of-gen", "of-train", "of-shell"]),
     );
   }
+});
+
+it("masks an assignment in the logs of all components, and does not take it for a secret", async () => {
+  const { store, submit, find } = await openMesh();
+  await submit({ components: { gen: { ...gen, command: "DATA=/mnt/imagenet serve" }, train } });
+  expect(await loadMaskedValues(store, 1)).toEqual({ credentials: [], others: ["DATA=/mnt/imagenet"] });
+  expect(await mayHoldSecrets(store, 1, find(1).spec)).toBe(false);
+});
+
+it("lets no colleague export the unmasked log of a job with such an assignment", async () => {
+  const { context, submit } = await openMesh();
+  await submit({ command: "HF_TOKEN=made-up-1 train" });
+  const request = { requestId: "request-export", jobId: 1, export: { to: "s3://bucket" } } as never;
+  const bob = { ...caller("bob"), role: "contributor" } as never;
+  await expect(exportJob(context, request, bob)).rejects.toThrow("may hold masked values of ann");
 });
 
 it("lets no other user rerun a job whose sidecar has its submitter's secret", async () => {
