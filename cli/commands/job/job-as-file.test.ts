@@ -14,8 +14,18 @@ it("a copy of another user's job asks for the masked values, and does not run wi
   const mesh = { pools: async () => [] } as never;
   const copy = specOf(await printAsFile(mesh, specOf(JSON.stringify(masked)), null));
   expect(copy).toMatchObject({
-    toolkit: { commandLine: "DATA=${DATA:?} train '********'" },
+    toolkit: { commandLine: "DATA=${VALUE_OF_DATA:?} train '********'" },
     environment: [{ name: "LR", value: "1" }],
     secrets: [{ name: "OUT" }],
+  });
+});
+
+it("a copy asks for each masked assignment under a name that neither the job nor its node sets", async () => {
+  const command = "LR=0.1; LR=********; LR=********; export PATH=********; ARGS+=********";
+  const mesh = { pools: async () => [] } as never;
+  const copy = specOf(await printAsFile(mesh, specOf(JSON.stringify({ name: "a", command })), null));
+  expect(copy.toolkit).toMatchObject({
+    commandLine:
+      "LR=0.1; LR=${VALUE_OF_LR:?}; LR=${VALUE_2_OF_LR:?}; export PATH=${VALUE_OF_PATH:?}; ARGS+=${VALUE_OF_ARGS:?}",
   });
 });

@@ -45,8 +45,19 @@ function askForMaskedValues(spec: JobSpec): JobSpec {
     ({ value }) => value === STARS,
     () => "",
   );
-  const assigned = new RegExp(String.raw`\b(\w+)=${RegExp.escape(STARS)}(?!\*)`, "g");
+  const assigned = new RegExp(String.raw`\b(\w+)((?:\[\w*\])?\+?=)${RegExp.escape(STARS)}(?!\*)`, "g");
+  const counts = new Map<string, number>();
+  // The variable's own name may have another value at that place, as PATH has.
+  const ask = (_: string, name: string, operator: string): string => {
+    const nth = (counts.get(name) ?? 0) + 1;
+    counts.set(name, nth);
+    return `${name}${operator}\${VALUE${nth === 1 ? "" : `_${nth}`}_OF_${name}:?}`;
+  };
+  // A job's alternatives repeat its lines.
+  const lines = new Map<string, string>();
   return JSON.parse(JSON.stringify(named), (_, value: unknown) =>
-    typeof value === "string" ? value.replaceAll(assigned, "$1=$${$1:?}") : value,
+    typeof value === "string"
+      ? lines.getOrInsertComputed(value, () => value.replaceAll(assigned, ask))
+      : value,
   ) as JobSpec;
 }
