@@ -3,6 +3,7 @@ import { ALL_MACHINES, runLine, skipWithout } from "./run-line.fixture.ts";
 
 const CRASH = "sh -c 'exit 42'";
 const TERMINATED = "sh -c 'kill $$'";
+const KILLED = "sh -c 'kill -KILL $$'";
 const UNTIL_UP = "until [ -e up ]; do sleep 0.01; done";
 /** A server that has an error code when it is asked to stop. */
 const SERVER = `sh -c 'trap "exit 42" TERM USR1; : >up; while :; do sleep 0.01; done' & pid=$!; ${UNTIL_UP}`;
@@ -31,6 +32,20 @@ describe.for(ALL_MACHINES)("on a machine %s", (machine) => {
     "true & wait; sleep 20 & trap 'pkill $!; wait; echo on' EXIT",
     "sleep 20 & xargs kill <<END\n$!\nEND\nwait; echo on",
     `${SERVER}; kill $pid; wait; echo on`,
+    `${SERVER}; pkill $pid; wait; echo on`,
+    `${SERVER}; echo $pid | xargs kill; wait; echo on`,
+    `${SERVER}; (kill $pid); wait; echo on`,
+    `${SERVER}; stop() { kill $pid; }; stop & wait; echo on`,
+    `${SERVER}; trap 'pkill $pid; wait; echo on' EXIT`,
+    `{ ${UNTIL_UP}; pkill $(cat pid); } & sleep 20 & echo $! >pid; : >up; wait; echo on`,
+    `{ sh -c 'echo $$ >pid; : >up; exec sleep 20'; exit; } & ${UNTIL_UP}; kill $(cat pid); wait; echo on`,
+    "sleep 20 & kill -HUP $!; wait; echo on",
+    `true & pid=$!; ${UNTIL_GONE}; jobs >list; true & wait; echo on`,
+    "true & pid=$!; wait; if wait $pid; then echo on; else echo off; fi",
+    `${CRASH} & pid=$!; wait || true; true & wait; wait $pid || [ $? != 42 ] || echo on`,
+    `set +e; ${CRASH} & pid=$!; wait; wait $pid; [ $? = 42 ] && echo on`,
+    `set +e; trap 'kill $pid' TERM; ${SERVER}; kill $$ & wait $pid; wait $pid; [ $? = 42 ] && echo on`,
+    "set +e; trap : TERM; sleep 20 & pid=$!; while kill $$; do sleep 0.05; done & wait; kill $! $pid; echo on",
     `${CRASH} & wait $! || true; wait; echo on`,
     `${CRASH} & wait || true; true & wait; echo on`,
     `${CRASH} || true & wait; echo on`,
@@ -54,6 +69,12 @@ describe.for(ALL_MACHINES)("on a machine %s", (machine) => {
     [`(${CRASH} & wait); echo on`, 42],
     [`${CRASH} & sleep 20 & kill $!; wait; echo on`, 42],
     [`${TERMINATED} & wait; echo on`, 143],
+    [`${KILLED} & pid=$!; ${UNTIL_GONE}; wait; echo on`, 137],
+    [`trap 'kill $(jobs -p) 2>/dev/null || true' EXIT; ${KILLED} & wait; echo on`, 137],
+    [`${KILLED} & trap 'pkill $! 2>/dev/null || true' EXIT; wait; echo on`, 137],
+    [`sleep 20 & pid=$!; ${KILLED} & kill $pid; wait; echo on`, 137],
+    [`sleep 20 & pkill $!; ${KILLED} & wait; echo on`, 137],
+    [`${CRASH} & pid=$!; ${UNTIL_GONE}; sleep 20 & pkill $!; wait; echo on`, 42],
     ["no-such-program & wait; echo on", 127],
   ] as const)("wait notices the crash in %j", ([script, status]) => {
     expect(runLine(script, { machine })).toMatchObject({ status, stdout: "" });
@@ -84,10 +105,16 @@ it.for([
   "for a in 1 2 3; do true & [ $a = 1 ] || wait -n || [ $? = 127 ]; done; wait; echo on",
   "sleep 20 >/dev/null 2>&1 & pid=$!; disown; wait; kill $pid; echo on",
   "sleep 20 & kill $(jobs -p); wait; echo on",
+  `${CRASH} & wait -n || true; true & wait; echo on`,
   "sleep 20 & kill %1; wait %1; echo on",
   'pids=(); for a in 1 2; do true & pids+=($!); done; wait "${pids[@]}"; echo on',
 ])("bash goes on in %j", (script) => {
   expect(runLine(script)).toMatchObject({ status: 0, stdout: "on\n" });
+});
+
+it("a failure that wait -n has reported excuses no second one", () => {
+  const script = `${CRASH} & wait -n || true; ${CRASH} & wait; echo on`;
+  expect(runLine(script)).toMatchObject({ status: 42, stdout: "" });
 });
 
 it.for([{ failFast: true }, { commandShell: "bash" }] as const)(

@@ -8,65 +8,95 @@ import {
 } from "../model/command-line/shell-syntax.ts";
 
 /**
- * No shell lists its ended children, so `_gpumesh_child` notes each. `_gpumesh_child_PID` is `new`, `signalled`, or empty
- * once the command has waited for it. `_gpumesh_own` drops the list that a subshell has inherited. `_gpumesh_find` turns
- * `%1` into a process id, and fails for a word that is none.
+ * No shell lists its ended children, so `_gpumesh_child` notes each. `_gpumesh_child_PID` is `new`, `stopped` after a request
+ * to end, `signalled` if it may have got any other signal, or empty once the command has waited for it. `_gpumesh_exit_PID`
+ * then keeps its exit code, which the shell may forget. `_gpumesh_own` drops the list that a subshell has inherited.
+ * `_gpumesh_find` turns `%1` into a process id, and fails for a word that is none.
  */
 const CHILDREN = `_gpumesh_own() {
   { IFS=' ' read -r _gpumesh_self _gpumesh_rest </proc/self/stat; } 2>/dev/null || _gpumesh_self=$$;
-  [ "$_gpumesh_self" = "\${_gpumesh_parent-}" ] || _gpumesh_parent=$_gpumesh_self _gpumesh_children=;
+  [ "$_gpumesh_self" = "\${_gpumesh_parent-}" ] || _gpumesh_parent=$_gpumesh_self _gpumesh_children= _gpumesh_told=;
 };
-_gpumesh_child() { _gpumesh_own; _gpumesh_children="$_gpumesh_children $!"; eval "_gpumesh_child_$!=new"; };
+_gpumesh_child() {
+  _gpumesh_own; _gpumesh_children="$_gpumesh_children $!"; eval "_gpumesh_child_$!=new _gpumesh_exit_$!=";
+};
 _gpumesh_find() {
   _gpumesh_pid=$1;
   case $1 in %*) _gpumesh_pid=$(jobs -p "$1" 2>/dev/null) || return ;; esac;
   case $_gpumesh_pid in '' | *[!0-9]*) return 1 ;; esac;
-  eval "_gpumesh_state=\\\${_gpumesh_child_$_gpumesh_pid-}";
-};`;
-
-/** Only a request to end counts, and only for a child that still runs. */
-const KILL = `kill() {
-  _gpumesh_asks=$*;
-  case \${1-} in -s | -n) _gpumesh_asks=-\${2-} ;; --) _gpumesh_asks= ;; -*) _gpumesh_asks=$1 ;; esac;
-  case $_gpumesh_asks in -2 | -9 | -15 | -*INT | -*KILL | -*TERM | [!-]* | '')
-    for _gpumesh_word; do
-      if _gpumesh_find "$_gpumesh_word" && [ "$_gpumesh_state" = new ] && command kill -0 "$_gpumesh_pid" 2>/dev/null;
-      then eval "_gpumesh_child_$_gpumesh_pid=signalled"; fi;
-    done ;;
-  esac;
-  command kill "$@";
+  eval "_gpumesh_state=\\\${_gpumesh_child_$_gpumesh_pid-} _gpumesh_status=\\\${_gpumesh_exit_$_gpumesh_pid-}";
 };`;
 
 /**
- * Without `set -e`, which a trapped signal ends too, it is the shell's own. So is `wait -n`.
+ * A signal counts only for a child that still runs. `_gpumesh_any` notes one that may reach any of them, such as one for a
+ * process group, and keeps `$?`.
+ */
+const KILL = `_gpumesh_mark() {
+  case $_gpumesh_state in new | signalled)
+    ! command kill -0 "$_gpumesh_pid" 2>/dev/null || eval "_gpumesh_child_$_gpumesh_pid=$1" ;;
+  esac;
+};
+_gpumesh_any() {
+  _gpumesh_before=$?; _gpumesh_own; eval "set -- $_gpumesh_children";
+  for _gpumesh_one; do _gpumesh_find "$_gpumesh_one"; _gpumesh_mark signalled; done;
+  return "$_gpumesh_before";
+};
+_gpumesh_kill() {
+  case \${1-} in -s | -n) shift ;; -[!-]*) ;; *) set -- TERM "$@" ;; esac;
+  case \${1-0} in 0 | -0 | -[lL]) return 0 ;;
+    2 | -2 | 9 | -9 | 15 | -15 | *INT | *KILL | *TERM) _gpumesh_as=stopped ;;
+    *) _gpumesh_as=signalled ;;
+  esac;
+  shift;
+  for _gpumesh_target; do
+    if _gpumesh_find "$_gpumesh_target" && [ -n "$_gpumesh_state$_gpumesh_status" ]; then _gpumesh_mark "$_gpumesh_as";
+    elif [ "$_gpumesh_target" != -- ]; then _gpumesh_any || :; fi;
+  done;
+};
+kill() { _gpumesh_kill "$@"; command kill "$@"; };`;
+
+/**
+ * Without `set -e` it returns what the shell's own would. A trapped signal ends it: `_gpumesh_signal` then empties
+ * `_gpumesh_waits`. `wait -n` does not say which child has failed, so `_gpumesh_told` has only the exit codes.
  *
  * @param passes a pattern for the `KIND:STATE:CODE` that are no failures. The kind is `all` for a `wait` without arguments.
+ * @param isForgotten a condition for a child whose exit code the shell no longer has
  */
-const defineWait = (passes: string): string => `wait() {
+const defineWait = (passes: string, isForgotten: string): string => `wait() {
   _gpumesh_own; _gpumesh_kind=named _gpumesh_first=0;
-  case \${1-} in -*) command wait "$@" && return || return ;; esac;
+  case \${1-} in -*)
+    command wait "$@" && return || set -- $?; _gpumesh_told="$_gpumesh_told<$1>"; return "$1" ;;
+  esac;
   [ $# != 0 ] || { _gpumesh_kind=all; eval "set -- $_gpumesh_children"; };
   for _gpumesh_word; do
-    _gpumesh_find "$_gpumesh_word" || _gpumesh_pid=0 _gpumesh_state=;
-    eval "_gpumesh_child_$_gpumesh_pid=";
-    case $_gpumesh_kind:$_gpumesh_state:$- in all:?*:*e* | named:*:*e*) ;; *) continue ;; esac;
-    command wait "$_gpumesh_word" && _gpumesh_status=0 || _gpumesh_status=$?;
-    case $- in *e*) ;; *) return "$_gpumesh_status" ;; esac;
+    _gpumesh_find "$_gpumesh_word" || _gpumesh_pid=none _gpumesh_state= _gpumesh_status=;
+    [ "$_gpumesh_kind:$_gpumesh_state" != all: ] || continue;
+    if [ -z "$_gpumesh_status" ]; then
+      [ -z "$_gpumesh_state" ] || _gpumesh_word=$_gpumesh_pid;
+      _gpumesh_waits=1;
+      command wait "$_gpumesh_word" && _gpumesh_status=0 || _gpumesh_status=$?;
+      [ -n "$_gpumesh_waits" ] || return "$_gpumesh_status";
+      _gpumesh_waits=;
+      [ "$_gpumesh_status" -le 128 ] || ! command kill -0 "$_gpumesh_pid" 2>/dev/null || return "$_gpumesh_status";
+      [ -z "$_gpumesh_state" ] || eval "_gpumesh_child_$_gpumesh_pid= _gpumesh_exit_$_gpumesh_pid=$_gpumesh_status";
+    fi;
+    case $- in *e*) ;; *) [ "$_gpumesh_kind" = all ] || _gpumesh_first=$_gpumesh_status; continue ;; esac;
+    case $_gpumesh_kind:$_gpumesh_told in all:*"<$_gpumesh_status>"*)
+      _gpumesh_told=\${_gpumesh_told%%"<$_gpumesh_status>"*}\${_gpumesh_told#*"<$_gpumesh_status>"}; continue ;;
+    esac;
     case $_gpumesh_kind:$_gpumesh_state:$_gpumesh_status in *:0) ;;
       ${passes}) echo "gpumesh: process $_gpumesh_pid was stopped, which is no failure; to make it one, write: wait PID || exit" >&2 ;;
-      *) [ "$_gpumesh_first" != 0 ] || _gpumesh_first=$_gpumesh_status ;;
+      *) [ "$_gpumesh_first" != 0 ] || ${isForgotten} || _gpumesh_first=$_gpumesh_status ;;
     esac;
   done;
-  case $_gpumesh_kind:$- in
-    all:*) _gpumesh_children=; command wait || return ;;
-    *:*e*) ;;
-    *) command wait "$@" || return ;;
-  esac;
+  [ "$_gpumesh_kind" = named ] || { _gpumesh_children= _gpumesh_told=; command wait || return; };
   return "$_gpumesh_first";
 };`;
 
-/** These send signals that `KILL` does not see, also as `xargs kill` or in a subshell. */
-const SIGNALS = /(?:^|\/)p?kill(?:all)?$/;
+/** Other shells than bash forget a child that `jobs` has listed as ended. */
+const FORGOTTEN = '[ "$_gpumesh_kind:$_gpumesh_status:${BASH_VERSION-}" = all:127: ]';
+const SENDS_SIGNALS = /(?:^|\/)p?kill(?:all)?$/;
+const BEFORE_SIGNAL = "_gpumesh_any && :; ";
 
 /**
  * Makes `wait` wait for all its children, and then fail with the exit code of the first that has failed without a signal
@@ -75,21 +105,60 @@ const SIGNALS = /(?:^|\/)p?kill(?:all)?$/;
  * @param nodes all of the script
  */
 export function checkWait(nodes: readonly SyntaxNode[]): { definitions: string; edits: readonly Edit[] } {
-  const calls = nodes.map(callOf).flatMap((call) => {
-    const [program, action = ""] = call;
-    return program === "trap" ? nodesOf(parseShell(action)).map(callOf) : [call];
-  });
+  const calls = nodes.flatMap((node) => [node, ...nodesOfTrap(node)]).map(callOf);
   if (!calls.some(([program]) => program === "wait")) return { definitions: "", edits: [] };
+  const unseen = listUnseenSignals(nodes);
+  const signals = ({ pos, end }: SyntaxNode): boolean =>
+    unseen.some((one) => pos <= one.pos && one.pos < end);
   const passes = [
-    nodes.some(readsCodeOfChild) ? "all:signalled:*" : "*:signalled:*",
-    ...(calls.flat().some((word) => SIGNALS.test(word)) ? ["all:*:143", "all:*:137"] : []),
+    nodes.some(readsCodeOfChild) ? "all:stopped:*" : "*:stopped:*",
+    "all:signalled:*",
+    // A watchdog may stop children that start after it.
+    ...(nodes.filter(isBackground).some(signals) ? ["all:*:143", "all:*:137"] : []),
   ];
+  const listsJobs = calls.some(([program, option]) => program === "jobs" && option !== "-p");
+  const wait = defineWait(passes.join(" | "), listsJobs ? FORGOTTEN : "false");
   return {
-    definitions: `${CHILDREN} ${KILL} ${defineWait(passes.join(" | "))} `.replaceAll(/\n */g, " "),
-    edits: nodes.flatMap((node) =>
-      node.type === "Statement" && node.background ? { pos: node.end, text: " _gpumesh_child;" } : [],
-    ),
+    definitions: `${CHILDREN} ${KILL} ${wait} `.replaceAll(/\n */g, " "),
+    edits: nodes.flatMap((node): Edit[] => {
+      if (node.type === "Command" && listUnseenSignals(nodesOfTrap(node)).length > 0)
+        return node.args.slice(0, 1).map(({ pos }) => ({ pos, text: `'${BEFORE_SIGNAL}'` }));
+      if (node.type !== "Statement" || node.command.type === "Function") return [];
+      return [
+        ...(signals(node) ? [{ pos: node.pos, text: BEFORE_SIGNAL }] : []),
+        ...(node.background ? [{ pos: node.end, text: " _gpumesh_child;" }] : []),
+      ];
+    }),
   };
+}
+
+/** The commands that send a signal past `KILL`: by a program, as `pkill` and `xargs kill` do, or in a subshell. */
+function listUnseenSignals(nodes: readonly SyntaxNode[]): readonly SyntaxNode[] {
+  const functions = new Set<string>();
+  const sends = (node: SyntaxNode): boolean =>
+    functions.has(callOf(node)[0] ?? "") ||
+    callOf(node).some((word, nth, words) => SENDS_SIGNALS.test(word) && words[nth + 1] !== "-0");
+  for (const node of nodes)
+    if (node.type === "Function" && nodesOf(node).some(sends)) functions.add(node.name.value);
+  const inSubshells = new Set(nodes.filter(startsSubshell).flatMap((node) => nodesOf(node)));
+  return nodes.filter(sends).filter((node) => {
+    const [program = ""] = callOf(node);
+    return inSubshells.has(node) || (program !== "kill" && !functions.has(program));
+  });
+}
+
+function nodesOfTrap(node: SyntaxNode): readonly SyntaxNode[] {
+  const [program, action = ""] = callOf(node);
+  return program === "trap" ? nodesOf(parseShell(action)) : [];
+}
+
+function isBackground(node: SyntaxNode): boolean {
+  return node.type === "Statement" && node.background === true;
+}
+
+function startsSubshell(node: SyntaxNode): boolean {
+  if (node.type === "Pipeline") return node.commands.length > 1;
+  return node.type === "Subshell" || node.type === "CommandExpansion" || isBackground(node);
 }
 
 /** A command that asks how a child has ended, as in `wait $pid || echo stopped`, must get the truth. */

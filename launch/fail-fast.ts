@@ -68,7 +68,7 @@ const FUNCTIONS = {
   _gpumesh_pipe:
     "set -- $?; _gpumesh_e=; case $- in *e*) _gpumesh_e=1; set +e -o pipefail ;; esac; return $1",
   _gpumesh_piped: '[ -z "$_gpumesh_e" ] || set -e +o pipefail; [ "${1-}" = "${2-}" ] || return $1',
-  _gpumesh_signal: "set -- $?; _gpumesh_e=; set +e; return $1",
+  _gpumesh_signal: "set -- $?; _gpumesh_e= _gpumesh_waits=; set +e; return $1",
   _gpumesh_stops: "set -- $?; case $- in *e*) _gpumesh_code=$1 ;; *) return $1 ;; esac",
   _gpumesh_result: 'set -- "${_gpumesh_code:-$?}"; _gpumesh_code=; return $1',
 };
