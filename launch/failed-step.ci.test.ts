@@ -23,6 +23,14 @@ describe.for(ALL_MACHINES)("on a machine %s", (machine) => {
     expect(runLine(script, { machine })).toEqual({ status: 1, stdout: "", stderr: message(step, line) });
   });
 
+  it.for(["while read a; do :; done <missing", "{ :; } >missing/log"])(
+    "names %j for its redirection",
+    (step, { skip }) => {
+      skip(machine === "with only BusyBox", "its set -e goes on after such a redirection");
+      expect(runLine(`true\n${step}\necho on`, { machine }).stderr).toContain(message(step, 2));
+    },
+  );
+
   it.for([
     ["true; false", 1],
     ["false || exit 3; echo on", 3],

@@ -40,6 +40,7 @@ export function nameSteps(
 ): { definitions: string; edits: readonly Edit[] } {
   const nodes = nodesOf(tree);
   const steps = listSteps(tree);
+  if (steps.length > STEPS_MAX) return { definitions: "", edits };
   const last = childrenOf(tree).flatMap(childrenOf).at(-1);
   const functions = new Set([
     "wait",
@@ -54,7 +55,7 @@ export function nameSteps(
     return `${nth + 1}) set -- ${quoteWord(nameOf(script, step))} ${line} ;;`;
   });
   const trapsErrors = nodes.map(callOf).some((words) => words[0] === "trap" && words.includes("ERR"));
-  if (names.length === 0 || steps.length > STEPS_MAX || trapsErrors) return { definitions: "", edits };
+  if (names.length === 0 || trapsErrors) return { definitions: "", edits };
   const print = `printf '${describeFailedStep("%s", "%s")}\\n' "$@" >&2`;
   const endsCommand = "case $?:${BASH_SUBSHELL:-0}:$- in [1-9]*:0:*e*) ;; *) return 0 ;; esac";
   return {
@@ -67,13 +68,18 @@ export function nameSteps(
   };
 }
 
-/** All that `|| true` could follow, also in loops and branches. A function counts as one step, at its call. */
+/**
+ * All that `|| true` could follow, also in loops and branches. These are steps too, because their redirections can fail.
+ * A function counts as one step, at its call.
+ */
 function listSteps(node: SyntaxNode): readonly SyntaxNode[] {
   if (STEPS.has(node.type)) return [node];
   if (node.type === "Statement" && node.background) return [];
   if (["Word", "Redirect", "Function", "Coproc"].includes(node.type)) return [];
   const condition = "clause" in node ? node.clause : null;
-  return childrenOf(node).flatMap((child) => (child === condition ? [] : listSteps(child)));
+  const inner = childrenOf(node).flatMap((child) => (child === condition ? [] : listSteps(child)));
+  const isBlock = node.type === "Statement" && inner.length > 0 && !STEPS.has(node.command.type);
+  return isBlock ? [node.command, ...inner] : inner;
 }
 
 /** Its beginning, without the values of variables: other users read a job's log and its reason. */
