@@ -11,6 +11,9 @@ describe("a command that is right in /bin/sh", () => {
   it.for([
     [String.raw`echo "a\nb"`, "a\nb\n"],
     ["echo -n a", "a"],
+    ["echo dropout=~ a=~/b c=d:~/e", "dropout=~ a=~/b c=d:~/e\n"],
+    ["for a in b=~; do echo $(echo $a c=~); done", "b=~ c=~\n"],
+    ["HOME=/h; A=~/a; export B=~/b; C=~/c printenv C; echo $A $B ~/d", "/h/c\n/h/a /h/b /h/d\n"],
     ["python3() { echo $1; }; python3 s-{00..09}.tar", "s-{00..09}.tar\n"],
     ["GROUPS=8; echo $GROUPS", "8\n"],
     ["GROUPS=8 printenv GROUPS", "8\n"],
@@ -73,6 +76,7 @@ it.for([
   'echo on >lr.txt; echo "$(<lr.txt)"',
   "mkdir -p runs/on && cd $_ && basename $PWD",
   'echo on >lr; run() { WANDB_MODE=disabled env echo "$(<lr)"; }; run',
+  "HOME=on; echo a=~ | cut -c3-",
   "mkdir on; cd $_; basename $PWD",
   "trap 'kill $(jobs -p)' EXIT; sleep 20 & echo on",
   "sleep 20 & echo on; kill %1",

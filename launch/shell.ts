@@ -1,4 +1,5 @@
-import { callOf, callsAny, nodesOf, parseShell } from "../model/command-line/shell-syntax.ts";
+import { ASSIGNMENT } from "../model/command-line/assignments.ts";
+import { callOf, callsAny, nodesOf, parseShell, withEdits } from "../model/command-line/shell-syntax.ts";
 import { prefersBash, runsInBash, type ShellChoice } from "../model/job/bash-lines.ts";
 
 const PLAIN_SHELL = "_gpumesh_sh=/bin/sh";
@@ -58,6 +59,20 @@ function inBashLikeDash(line: string, script: string, otherwise: string): string
   return `${choose}; exec $_gpumesh_sh -c "$_gpumesh_start"${quoteWord(withLateExitTrap(whole))} "$0" "$@"`;
 }
 
+/** Unlike dash, bash expands the `~` of any word that looks like an assignment, as Hydra's `dropout=~` does. */
+function withPlainTildes(script: string): string {
+  if (!/[=:]~/.test(script)) return script;
+  const words = nodesOf(parseShell(script))
+    .flatMap((node) =>
+      node.type === "Command" ? node.args : node.type === "For" ? (node.wordlist ?? []) : [],
+    )
+    .filter(({ type, text }) => type === "Word" && ASSIGNMENT.test(text) && text.includes("~"));
+  return withEdits(
+    script,
+    words.map(({ pos }) => ({ pos, text: "''" })),
+  );
+}
+
 /**
  * A user's line for /bin/sh, which starts the shell that runs it.
  *
@@ -66,7 +81,9 @@ function inBashLikeDash(line: string, script: string, otherwise: string): string
 export function userLine(spec: ShellChoice, line: string, script = line, needsPipefail = false): string {
   const otherwise = needsPipefail ? PIPEFAIL_SHELL : PLAIN_SHELL;
   if (runsInBash(spec, line)) return inBash(script, otherwise);
-  if (prefersBash(spec, line)) return inBashLikeDash(line, script, otherwise);
+  // For `pipefail`, a job for /bin/sh gets bash too, and so its reading of `~`.
+  if (prefersBash(spec, line))
+    return inBashLikeDash(line, needsPipefail ? script : withPlainTildes(script), otherwise);
   if (!needsPipefail) return script;
   return `${otherwise}; exec $_gpumesh_sh -c ${quoteWord(withLateExitTrap(script))} "$0" "$@"`;
 }
