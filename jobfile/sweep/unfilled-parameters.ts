@@ -13,7 +13,7 @@ export function nameInFile(name: string): string {
 
 /**
  * Finds `{lr}` and `$PARAM_lr`, which look like a parameter but get no value. Only for new sweeps: stored ones keep their
- * meaning. If the job gets the value in another way, the braces may be its program's own, and get only a warning.
+ * meaning. If the job sets `PARAM_LR` in its `env`, the braces are its program's own, and get only a warning.
  *
  * @param names those of a trial's parameters
  */
@@ -25,8 +25,8 @@ export function checkUnfilledParameters(
   const job = read.kind !== "faults" && isObject(read.value) ? read.value["job"] : {};
   const whole = JSON.stringify(job);
   const byVariable = new Map(names.map((name) => [`PARAM_${name.toUpperCase()}`, name]));
-  const words = new Set(whole.replaceAll(/\\./g, " ").match(/PARAM_\w+|parameters\['\w+'\]/g));
-  const ownVariables = new Set(whole.match(/PARAM_\w+(?==)|(?<=")PARAM_\w+(?=")/g));
+  const inEnv = new Set(whole.match(/(?<=(?<!\\)")PARAM_\w+(?=")/g));
+  const ownVariables = inEnv.union(new Set(whole.match(/PARAM_\w+(?==)/g)));
   const faults = new Map<string, Fault>();
   let warning: string | undefined;
   for (const [path, text] of listTexts(job, "job")) {
@@ -35,7 +35,7 @@ export function checkUnfilledParameters(
       const name = byVariable.get(variable);
       if (name === undefined) continue;
       const value = `parameters['${name}']`;
-      if (words.has(variable) || words.has(value))
+      if (inEnv.has(variable))
         warning ??= `${typed} in ${path} stays as it is; for the trial's value, write ${value}`;
       else
         faults.set(typed, {

@@ -30,16 +30,16 @@ it.each([
   expect(reply.warning).toBeUndefined();
 });
 
-it.each([
-  { command: "train --lr parameters['lr'] --save '{epoch}-{lr}'" },
-  { command: `python -c 'import os; lr = os.environ["PARAM_LR"]; print(f"{lr}")'` },
-  { command: "train --save '{lr}'", env: { PARAM_LR: "parameters['lr']" } },
-])("the braces are the program's own if the job gets the value in another way: %j", async (job) => {
-  expect(await create(job)).toMatchObject({ jobId: 1, faults: [] });
+it("the braces are the program's own if the job follows the refusal's advice", async () => {
+  const job = { command: "train --save '{lr}'", env: { PARAM_LR: "parameters['lr']" } };
+  const warning = expect.stringContaining("{lr} in job.command stays as it is");
+  expect(await create(job)).toMatchObject({ jobId: 1, faults: [], warning });
 });
 
 it.each([
   [{ command: "train --lr {lr}" }, "job.command", "parameters['lr']"],
+  [{ command: "train --lr {lr} --out o/parameters['lr']" }, "job.command", "parameters['lr']"],
+  [{ command: 'train --lr {lr} --out "$PARAM_LR"' }, "job.command", "parameters['lr']"],
   [{ command: "train $PARAM_LR {batch-size}" }, "job.command", "parameters['BATCH_SIZE']"],
   [{ command: "train {NET__DEPTH}" }, "job.command", "parameters['NET__DEPTH']"],
   [{ command: "train", env: { RATE: "{lr}" } }, "job.env.RATE", `env: { PARAM_LR: "parameters['lr']" }`],
