@@ -45,7 +45,7 @@ export async function refuseFurtherItems(
   const fetch = `gpumesh job files get ${writer} ${shellWord(posix.dirname(first))} --to ./ --force${likewise}`;
   return {
     kind: "refused",
-    reason: `the map's items are the files that you had at its submit, but the jobs before it left ${files} ${shellWord(over)}, such as ${first}. To process all, fetch them and submit the map again: ${fetch}. To process only yours, and still get that job's files, submit it with --order-only --inputs-from ${source}`,
+    reason: `the map's items are the files that you had at its submit, but the jobs before it left ${files} ${shellWord(over)}, such as ${first}. To process all, fetch them and submit the map again: ${fetch}. To process only yours, and still get the files of job ${source}, submit it with --order-only --inputs-from ${source}`,
     isFinal: true,
   };
 }

@@ -35,7 +35,7 @@ export function describeOmissions(
       `any upload that job ${name} did not change, whose names only its node had`,
     asData.length > 0 && `the data that job ${name} read at ${asData.join(", ")}`,
     saves?.count &&
-      `the files that job ${name} inherited in a checkpoint directory (${listPaths(saves, true)}): name the job that wrote them`,
+      `the possible saves that job ${name} inherited (${listPaths(saves, true)}): name the job that wrote them`,
     lackingJob &&
       `any file that job ${name} inherited from job ${lackingJob}, whose results are not available`,
   ].filter(Boolean);
