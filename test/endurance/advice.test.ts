@@ -42,6 +42,6 @@ it("a job is told how often to save, from its own save and from what another job
   // The clock of a file system ticks every few ms.
   expect(job.saveMs).toBeGreaterThan(1_900);
   expect(describeJob(job)).toMatch(
-    /^evictions +none yet; pool average: one every \d+\w+\nbest to save +every 1m, since a save takes \d+s$/m,
+    /^interruptions +none yet; pool average without preemptions: one every \d+\w+\nbest to save +every 1m, since a save takes \d+s$/m,
   );
 });
