@@ -82,7 +82,7 @@ export function locateInputs(
   );
   const needed = [series.at(-1)?.job, lastSuccess?.job];
   const inherited = spec.mergesInputs ? wholes.flatMap((whole) => whole.sources.map(({ job }) => job)) : [];
-  const reruns = mapReplacedRuns(view, spec, inherited);
+  const reruns = mapReplacedRuns(view, inherited);
   const inputs = [
     ...wholes.map(({ job: id, sources: own }, nth) => ({
       ...toInput(view, spec, now, {

@@ -1,18 +1,13 @@
 import type { JobId } from "../../model/ids.ts";
 import { countIndexes } from "../../model/index-set.ts";
-import type { JobSpec, JobSummary } from "../../model/job/job.ts";
+import type { JobSummary } from "../../model/job/job.ts";
 import type { StateView } from "../state-view.ts";
 
 /**
- * For each of the reader's sources whose rerun is one too, that rerun. A run that has succeeded gives way to no failed one. Nor
- * does it if the reader names both runs whole, as after a rerun with another seed.
+ * For each of the sources whose rerun is one too, that rerun. Only the rerun of some of its tasks replaces a run that has succeeded,
+ * and only if it has succeeded too: a whole rerun may have another seed.
  */
-export function mapReplacedRuns(
-  view: StateView,
-  { follows = [] }: JobSpec,
-  sources: readonly JobSummary[],
-): ReadonlyMap<JobId, JobId> {
-  const named = new Set(follows.map(({ job }) => job));
+export function mapReplacedRuns(view: StateView, sources: readonly JobSummary[]): ReadonlyMap<JobId, JobId> {
   const sizes = new Map<JobId, number>();
   const count = (job: JobSummary): number =>
     sizes.getOrInsertComputed(findArray(job), (id) => {
@@ -26,10 +21,8 @@ export function mapReplacedRuns(
   );
   for (const runs of byWork.values()) {
     const rerun = runs.reduce((kept, next) => (hasSucceeded(kept) && !hasSucceeded(next) ? kept : next));
-    for (const old of runs.filter(({ id }) => id < rerun.id)) {
-      const areNamed = named.has(findArray(old)) && named.has(findArray(rerun));
-      if (!(areNamed && hasSucceeded(old) && count(rerun) >= count(old))) replaced.set(old.id, rerun.id);
-    }
+    for (const old of runs.filter(({ id }) => id < rerun.id))
+      if (!hasSucceeded(old) || count(rerun) < count(old)) replaced.set(old.id, rerun.id);
   }
   return replaced;
 }

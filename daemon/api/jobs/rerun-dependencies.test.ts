@@ -270,17 +270,17 @@ describe("the tables of an earlier run", () => {
     return parts.flatMap(({ job, rerunAs }) => (rerunAs ? [[job, rerunAs]] : []));
   }
 
-  it.each([1, 0])("give way to those of a task's rerun, after exit code %i", async (exitCode) => {
+  it.each([1, 0])("are replaced by those of a task's rerun, after exit code %i", async (exitCode) => {
     const array = await endedArray([0, exitCode]);
     const again = await mesh.rerun(memberId(array, 1));
     mesh.run(memberId(again, 1));
     expect(await listReplaced([`after:${array}`, again])).toEqual([[memberId(array, 1), memberId(again, 1)]]);
   });
 
-  it("give way if they come through another job", async () => {
+  it("stay beside those of a whole rerun, also if they come through another job", async () => {
     const { train, score } = await evaluated();
     const again = await endedRerun(train);
-    expect(await listReplaced([score, again])).toEqual([[train, again]]);
+    expect(await listReplaced([score, again])).toEqual([]);
   });
 
   it("stay beside those of a failed rerun, and if the job names two whole runs that succeeded", async () => {
