@@ -52,7 +52,11 @@ function nodeOf(over: string | undefined, names: readonly string[]) {
       follows: [{ job: 1 }],
       ...more,
     };
-    const entry = { job: 3 + index, spec, attempt: { inputs: [{ job: 1, isInherited: true }] } };
+    const entry = {
+      job: 3 + index,
+      spec,
+      attempt: { inputs: [1, 2].map((job) => ({ job, isInherited: true })) },
+    };
     const hook = inputsOf({ storage }, { handle: { id: "3.1", dir }, setup: {} } as never);
     return hook.begin(entry as never, new AbortController().signal);
   }
@@ -105,7 +109,7 @@ it("names the jobs that have written the further items", async () => {
   expect(await prepare(["model.pt", ...Object.keys(writers)], 0, {}, writers)).toHaveProperty(
     "reason",
     expect.stringMatching(
-      /files get 7 shards --to \.\/ --force, and likewise from job 8\..*--inputs-from 1$/,
+      /files get 7 shards --to \.\/ --force, and likewise from job 8\..*--inputs-from 1 --inputs-from 2$/,
     ),
   );
 });

@@ -13,7 +13,7 @@ const NAMED_MAX = 3;
  * A map's items are the files that its user had at the submit. If its chain has put more such files beside them, the map
  * would leave those out in silence.
  *
- * @param wanted `source` is the last job of the chain
+ * @param wanted `sources` are the jobs of the chain, in their order
  */
 export async function refuseFurtherItems(
   storage: Pick<JobStorage, "findFurtherItems">,
@@ -21,9 +21,9 @@ export async function refuseFurtherItems(
   {
     folder,
     user,
-    source,
+    sources,
     writers,
-  }: Pick<WantedInput, "folder" | "user" | "writers"> & { readonly source: JobId },
+  }: Pick<WantedInput, "folder" | "user" | "writers"> & { readonly sources: readonly JobId[] },
   signal: AbortSignal,
 ): Promise<Readiness> {
   const { over } = batch.items;
@@ -38,14 +38,17 @@ export async function refuseFurtherItems(
   const [first] = further;
   if (first === undefined) return READY;
   const files = further.length === 1 ? "1 more file that matches" : `${further.length} more files that match`;
-  const [writer, ...others] = new Set(further.map((path) => writers?.get(storedPath(path)) ?? source));
+  const [writer, ...others] = new Set(
+    further.map((path) => writers?.get(storedPath(path)) ?? sources.at(-1)),
+  );
   const more = others.length > NAMED_MAX ? ` and ${others.length - NAMED_MAX} more` : "";
   const likewise =
     others.length > 0 ? `, and likewise from job ${others.slice(0, NAMED_MAX).join(", ")}${more}` : "";
   const fetch = `gpumesh job files get ${writer} ${shellWord(posix.dirname(first))} --to ./ --force${likewise}`;
+  const inputs = sources.map((job) => `--inputs-from ${job}`).join(" ");
   return {
     kind: "refused",
-    reason: `the map's items are the files that you had at its submit, but the jobs before it left ${files} ${shellWord(over)}, such as ${first}. To process all, fetch them and submit the map again: ${fetch}. To process only yours, and still get the files of job ${source}, submit it with --order-only --inputs-from ${source}`,
+    reason: `the map's items are the files that you had at its submit, but the jobs before it left ${files} ${shellWord(over)}, such as ${first}. To process all, fetch them and submit the map again: ${fetch}. To process only yours, and still get the files of those jobs, submit it with --order-only ${inputs}`,
     isFinal: true,
   };
 }

@@ -79,9 +79,9 @@ export function inputsOf({ storage }: Pick<PartContext, "storage">, plan: PartPl
         const reason = await whyInputHasSaves(entry, job, plan);
         if (reason !== null) return { kind: "refused", reason, isFinal: true };
       }
-      const source = inputs.at(-1)?.job;
-      if (batch !== undefined && source !== undefined && !orderOnly) {
-        const checked = await refuseFurtherItems(storage, batch, { folder, user, source, writers }, signal);
+      const sources = inputs.map(({ job }) => job);
+      if (batch !== undefined && sources.length > 0 && !orderOnly) {
+        const checked = await refuseFurtherItems(storage, batch, { folder, user, sources, writers }, signal);
         if (checked.kind === "refused") return checked;
       }
       // Under a newer mark, the inputs do not count as the job's own results.
