@@ -67,7 +67,8 @@ function writeRun(
     ...(job.shape === "gang" ? ["--every-node"] : []),
     ...job.dependencies.flatMap((one) => writeDependency(one, ids)),
     ...(job.setup === "variable" ? ["--env", `SPLIT=${name}`] : []),
-    ...(job.inContainer ? ["--image", "small", "--set", mount] : []),
+    // Each host has built the image itself.
+    ...(job.inContainer ? ["--image", "small", "--pull", "missing", "--set", mount] : []),
     ...(checkpoint === null ? [] : ["--checkpoint", checkpoint]),
     ...(interruption === "crash" || interruption === "retry" ? ["--retries", "1"] : []),
     ...options,
