@@ -33,6 +33,7 @@ import { readJob, type Place } from "../../../scheduler/admission/read-job.ts";
 import type { Admitted } from "../../../model/admitted.ts";
 import { Admitter, loadInputs, loadResumed } from "./admit.ts";
 import { checkChainSaves } from "./chain-saves.ts";
+import { checkSeriesName } from "./series-name.ts";
 import { sealVariables, withSecrets } from "./job-secrets.ts";
 import { pinExportedCheckpoint, resolveResumeFrom } from "./resume-from.ts";
 import { submitterFacts } from "./submitter-facts.ts";
@@ -213,7 +214,10 @@ async function admit(
   const outcome = await admitter.ask((admission) => admission.submit(job.spec, inputs, job.links, resumed));
   if (outcome.kind === "faults") return outcome;
   const admitted = { ...job, spec: outcome.value };
-  const faults = await checkChainSaves(storeOf(context), admitted, admitter.caller.name, submitted);
+  const faults = [
+    ...checkSeriesName(storeOf(context).view(), admitted.spec, admitter.caller.name),
+    ...(await checkChainSaves(storeOf(context), admitted, admitter.caller.name, submitted)),
+  ];
   return faults.length > 0 ? { kind: "faults", faults } : admitted;
 }
 
