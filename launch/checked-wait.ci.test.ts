@@ -2,6 +2,8 @@ import { beforeEach, describe, expect, it } from "vitest";
 import { ALL_MACHINES, runLine, skipWithout } from "./run-line.fixture.ts";
 
 const CRASH = "sh -c 'exit 42'";
+const LATE_CRASH = "sh -c 'sleep 0.2; exit 42'";
+const WORKER = "run() { sleep 20 & pid=$!; sleep 0.2; kill $pid; return $1; }";
 const TERMINATED = "sh -c 'kill $$'";
 const KILLED = "sh -c 'kill -KILL $$'";
 const UNTIL_UP = "until [ -e up ]; do sleep 0.01; done";
@@ -35,7 +37,12 @@ describe.for(ALL_MACHINES)("on a machine %s", (machine) => {
     `${SERVER}; pkill $pid; wait; echo on`,
     `${SERVER}; echo $pid | xargs kill; wait; echo on`,
     `${SERVER}; (kill $pid); wait; echo on`,
-    `${SERVER}; stop() { kill $pid; }; stop & wait; echo on`,
+    `${SERVER}; stop() { kill $pid; }; (stop); wait; echo on`,
+    "sleep 20 & pid=$!; stop() { kill $pid; }; stop & wait; echo on",
+    "start() { sleep 20 & pid=$!; }; start && true && pkill $pid; wait; echo on",
+    "start() { sleep 20 & pid=$!; }; start && false || echo $pid | xargs kill; wait; echo on",
+    `${SERVER}; stop() { if true; then pkill $pid; fi; }; stop; wait; echo on`,
+    `sleep 20 & ${CRASH} || pkill -$(($? - 27)) $!; wait; echo on`,
     `${SERVER}; trap 'pkill $pid; wait; echo on' EXIT`,
     `{ ${UNTIL_UP}; pkill $(cat pid); } & sleep 20 & echo $! >pid; : >up; wait; echo on`,
     `{ sh -c 'echo $$ >pid; : >up; exec sleep 20'; exit; } & ${UNTIL_UP}; kill $(cat pid); wait; echo on`,
@@ -75,6 +82,11 @@ describe.for(ALL_MACHINES)("on a machine %s", (machine) => {
     [`sleep 20 & pid=$!; ${KILLED} & kill $pid; wait; echo on`, 137],
     [`sleep 20 & pkill $!; ${KILLED} & wait; echo on`, 137],
     [`${CRASH} & pid=$!; ${UNTIL_GONE}; sleep 20 & pkill $!; wait; echo on`, 42],
+    [`${LATE_CRASH} & wait || { pkill -CONT $$; exit 1; }; echo on`, 1],
+    [`${LATE_CRASH} & if false; then pkill -CONT $$; fi; false && pkill -CONT $$ || true; wait; echo on`, 42],
+    [`${WORKER}; run 42 & run 0 & wait; echo on`, 42],
+    [`for code in 42 0; do (sleep 20 & sleep 0.2; kill $!; exit $code) & done; wait; echo on`, 42],
+    [`(${LATE_CRASH} & sleep 20 & kill $!; wait) & wait; echo on`, 42],
     ["no-such-program & wait; echo on", 127],
   ] as const)("wait notices the crash in %j", ([script, status]) => {
     expect(runLine(script, { machine })).toMatchObject({ status, stdout: "" });
@@ -110,6 +122,15 @@ it.for([
   'pids=(); for a in 1 2; do true & pids+=($!); done; wait "${pids[@]}"; echo on',
 ])("bash goes on in %j", (script) => {
   expect(runLine(script)).toMatchObject({ status: 0, stdout: "on\n" });
+});
+
+it.for([
+  "if [ ${PIPESTATUS[0]} -ne 0 ]; then pkill $!; echo on; fi",
+  "[ ${PIPESTATUS[0]} -eq 0 ] || { pkill $!; echo on; }",
+  "pkill -$((${PIPESTATUS[0]} - 42)) $!; pkill $!; echo on",
+  "([ ${PIPESTATUS[0]} -eq 0 ] || { pkill -CONT $!; echo on; }); pkill $!",
+])("PIPESTATUS is that of the pipe before %j", (script) => {
+  expect(runLine(`sleep 2 & ${CRASH} | cat; ${script}; wait`)).toMatchObject({ status: 0, stdout: "on\n" });
 });
 
 it("a failure that wait -n has reported excuses no second one", () => {

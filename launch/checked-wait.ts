@@ -107,44 +107,70 @@ const BEFORE_SIGNAL = "_gpumesh_any && :; ";
 export function checkWait(nodes: readonly SyntaxNode[]): { definitions: string; edits: readonly Edit[] } {
   const calls = nodes.flatMap((node) => [node, ...nodesOfTrap(node)]).map(callOf);
   if (!calls.some(([program]) => program === "wait")) return { definitions: "", edits: [] };
-  const unseen = listUnseenSignals(nodes);
-  const signals = ({ pos, end }: SyntaxNode): boolean =>
-    unseen.some((one) => pos <= one.pos && one.pos < end);
+  const sends = findSenders(nodes);
   const passes = [
     nodes.some(readsCodeOfChild) ? "all:stopped:*" : "*:stopped:*",
     "all:signalled:*",
     // A watchdog may stop children that start after it.
-    ...(nodes.filter(isBackground).some(signals) ? ["all:*:143", "all:*:137"] : []),
+    ...(nodes.some((node) => isBackground(node) && nodesOf(node).some(sends))
+      ? ["all:*:143", "all:*:137"]
+      : []),
   ];
   const listsJobs = calls.some(([program, option]) => program === "jobs" && option !== "-p");
   const wait = defineWait(passes.join(" | "), listsJobs ? FORGOTTEN : "false");
   return {
     definitions: `${CHILDREN} ${KILL} ${wait} `.replaceAll(/\n */g, " "),
-    edits: nodes.flatMap((node): Edit[] => {
-      if (node.type === "Command" && listUnseenSignals(nodesOfTrap(node)).length > 0)
-        return node.args.slice(0, 1).map(({ pos }) => ({ pos, text: `'${BEFORE_SIGNAL}'` }));
-      if (node.type !== "Statement" || node.command.type === "Function") return [];
-      return [
-        ...(signals(node) ? [{ pos: node.pos, text: BEFORE_SIGNAL }] : []),
-        ...(node.background ? [{ pos: node.end, text: " _gpumesh_child;" }] : []),
-      ];
-    }),
+    edits: [
+      ...nodes.filter(isBackground).map(({ end }) => ({ pos: end, text: " _gpumesh_child;" })),
+      ...noteSignals(nodes),
+      ...nodes.flatMap((node) =>
+        node.type === "Command" && noteSignals(nodesOfTrap(node)).length > 0
+          ? node.args.slice(0, 1).map(({ pos }) => ({ pos, text: `'${BEFORE_SIGNAL}'` }))
+          : [],
+      ),
+    ],
   };
 }
 
-/** The commands that send a signal past `KILL`: by a program, as `pkill` and `xargs kill` do, or in a subshell. */
-function listUnseenSignals(nodes: readonly SyntaxNode[]): readonly SyntaxNode[] {
+/** Tells whether a command sends a signal, by itself or in a function of the script. */
+function findSenders(nodes: readonly SyntaxNode[]): (node: SyntaxNode) => boolean {
   const functions = new Set<string>();
   const sends = (node: SyntaxNode): boolean =>
     functions.has(callOf(node)[0] ?? "") ||
     callOf(node).some((word, nth, words) => SENDS_SIGNALS.test(word) && words[nth + 1] !== "-0");
   for (const node of nodes)
     if (node.type === "Function" && nodesOf(node).some(sends)) functions.add(node.name.value);
-  const inSubshells = new Set(nodes.filter(startsSubshell).flatMap((node) => nodesOf(node)));
-  return nodes.filter(sends).filter((node) => {
-    const [program = ""] = callOf(node);
-    return inSubshells.has(node) || (program !== "kill" && !functions.has(program));
+  return sends;
+}
+
+/**
+ * Calls `_gpumesh_any` right before each command that sends a signal past `KILL`: by a program, as `pkill` and `xargs kill`
+ * do, or in a subshell. In a list the command's operator is repeated, so both run or neither. What runs in the background
+ * gets no note, because it signals at an unknown time. Nor does what reads `PIPESTATUS`, which any call erases.
+ */
+function noteSignals(nodes: readonly SyntaxNode[]): readonly Edit[] {
+  const sends = findSenders(nodes);
+  const seen = new Set(["kill", ...nodes.flatMap((one) => (one.type === "Function" ? one.name.value : []))]);
+  const needsNote = (node: SyntaxNode): boolean => {
+    if (node.type !== "Command" && !startsSubshell(node)) return false;
+    const parts = nodesOf(node, (one) => !isBackground(one));
+    const unseen = seen.has(callOf(node)[0] ?? "") ? parts.slice(1) : parts;
+    return unseen.some(sends) && !parts.some(readsPipeStatus);
+  };
+  return nodes.flatMap((node) => {
+    if (node.type !== "Statement" || node.background) return [];
+    const { commands, operators } =
+      node.command.type === "AndOr" ? node.command : { commands: [node.command], operators: [] };
+    return commands.flatMap((one, nth) =>
+      needsNote(one)
+        ? { pos: one.pos, text: nth === 0 ? BEFORE_SIGNAL : `_gpumesh_any ${operators[nth - 1]} ` }
+        : [],
+    );
   });
+}
+
+function readsPipeStatus(node: SyntaxNode): boolean {
+  return node.type === "Word" && node.text.includes("PIPESTATUS");
 }
 
 function nodesOfTrap(node: SyntaxNode): readonly SyntaxNode[] {
@@ -157,8 +183,8 @@ function isBackground(node: SyntaxNode): boolean {
 }
 
 function startsSubshell(node: SyntaxNode): boolean {
-  if (node.type === "Pipeline") return node.commands.length > 1;
-  return node.type === "Subshell" || node.type === "CommandExpansion" || isBackground(node);
+  if (node.type === "Pipeline") return node.commands.length > 1 || node.commands.some(startsSubshell);
+  return node.type === "Subshell";
 }
 
 /** A command that asks how a child has ended, as in `wait $pid || echo stopped`, must get the truth. */
