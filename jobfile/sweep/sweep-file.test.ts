@@ -165,3 +165,13 @@ describe("a faulty sweep", () => {
     });
   });
 });
+
+it.for([
+  ["parameters['prompt']", { value: "a $cat", literal: true }],
+  ["own", { value: "own" }],
+] as const)("a literal parameter's variable that env sets to %s", ([value, expected]) => {
+  const trial = sweepOf(`name: s
+parameters: {prompt: {values: [a $cat], literal: true}}
+job: {command: train, env: {PARAM_PROMPT: "${value}"}}`).trial(0);
+  expect(trial).toMatchObject({ spec: { environment: [{ name: "PARAM_PROMPT", ...expected }] } });
+});

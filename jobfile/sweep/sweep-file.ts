@@ -332,8 +332,12 @@ function trialOf(
     ...(isLiteral(key) && { literal: true }),
   }));
   const spec = mapComponents(resolve(parsed.job), (one) => {
-    const own = new Set(one.environment.map(({ name }) => name));
-    return { ...one, environment: [...one.environment, ...variables.filter(({ name }) => !own.has(name))] };
+    // `PARAM_A: "parameters['a']"` refers to itself if the parameter is literal.
+    const kept = one.environment.filter(
+      (entry) => entry.value !== `\${${entry.name}}` || !variables.some(({ name }) => name === entry.name),
+    );
+    const own = new Set(kept.map(({ name }) => name));
+    return { ...one, environment: [...kept, ...variables.filter(({ name }) => !own.has(name))] };
   });
   const [tooMuch] = listComponents(spec).flatMap(({ environment }) => faultOfEnvironment(environment) ?? []);
   if (tooMuch !== undefined) return { kind: "faults", faults: faultsOfTrial(parameters, [tooMuch]) };
