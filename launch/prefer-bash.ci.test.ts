@@ -98,6 +98,10 @@ it.for([
   "(env TOKEN=hunter2-long:~ CRASH; :); :",
   "bash -c 'TOKEN=hunter2-long sh -c \"kill -KILL \\$\\$\"; exit'",
   "source ./env.sh; TOKEN=hunter2-long train )",
+  'set -x; export TOKEN="hunter2-long"; :',
+  'set -x; export TOKEN="hunter2 long"; :',
+  "set -x; TOKEN='hunter2-long' true; :",
+  'set -x; env TOKEN="hunter2-long" true; :',
 ])("the value that bash prints in %j is masked for other users", (typed) => {
   const commandLine = typed.replace("CRASH", () => "sh -c 'kill -KILL $$'");
   const { stderr } = runLine(commandLine);

@@ -1,5 +1,5 @@
 // A shell line as other users see it: with the names of its variables, but not their long values.
-import { shellWord } from "../text/shell-word.ts";
+import { quote, shellWord } from "../text/shell-word.ts";
 import {
   callOf,
   nodesOf,
@@ -26,7 +26,7 @@ export function maskValue(value: string): string {
   return NUMBER.test(value) || new TextEncoder().encode(value).length < HIDDEN_BYTES_MIN ? value : STARS;
 }
 
-/** `typed` has the assignments that the edit masks, as they are written. */
+/** `typed` has the assignments that the edit masks, as they are written and as `set -x` prints them. */
 type Masking = Edit & { readonly typed: readonly string[] };
 
 /** Masks the values of assignments, also those of `export`, `env` and `bash -c`. A program's arguments stay. */
@@ -43,8 +43,8 @@ export function maskAssignments(line: string): string {
 }
 
 /**
- * The assignments that `maskAssignments` masks, as bash prints them at a syntax error or if a signal ends their program.
- * They are cut where bash would spell them in its own way.
+ * The assignments that `maskAssignments` masks, as bash prints them at a syntax error, under `set -x`, or if a signal ends
+ * their program. They are cut where bash would spell them in its own way.
  */
 export function listMaskedAssignments(line: string): readonly string[] {
   if (!line.includes("=")) return [];
@@ -71,7 +71,14 @@ function listEdits(node: SyntaxNode): readonly Masking[] {
   if (node.type !== "Assignment") return [];
   const { value, text } = node;
   const plain = value.type === "Word" ? value.value : text.slice(value.pos - node.pos);
-  return maskValue(plain) === plain ? [] : [{ pos: value.pos, end: node.end, text: STARS, typed: [text] }];
+  if (maskValue(plain) === plain) return [];
+  const typed = listSpellings(text, text.slice(0, value.pos - node.pos), plain);
+  return [{ pos: value.pos, end: node.end, text: STARS, typed }];
+}
+
+/** @param name with its `=` */
+function listSpellings(typed: string, name: string, value: string): readonly string[] {
+  return [...new Set([typed, name + value, name + quote(value)])];
 }
 
 /** The words that the parser takes for arguments, although they set variables. */
@@ -93,7 +100,7 @@ function maskWords(command: Command): readonly Masking[] {
     const value = text.slice(name.length);
     const isSet = word.type === "Word" && (isDeclared || isBeforeProgram || nth < programAt);
     if (!isSet || maskValue(value) === value) return [];
-    return { pos: word.pos, end: word.end, text: name + STARS, typed: [word.text] };
+    return { pos: word.pos, end: word.end, text: name + STARS, typed: listSpellings(word.text, name, value) };
   });
 }
 

@@ -67,5 +67,7 @@ it("an assignment in any line of a job is masked as a whole, so its value alone 
   const sidecars = [{ environment: [], toolkit, setup: "export INDEX=made-up-1; pip install a" }];
   const { credentials, others } = listMaskedValues({ environment: [], toolkit, sidecars } as never, () => []);
   expect(credentials).toEqual([]);
-  expect(new Set(others)).toEqual(new Set(["DATA=/mnt/imagenet", "INDEX=made-up-1"]));
+  expect(new Set(others)).toEqual(
+    new Set(["DATA=/mnt/imagenet", "DATA='/mnt/imagenet'", "INDEX=made-up-1", "INDEX='made-up-1'"]),
+  );
 });

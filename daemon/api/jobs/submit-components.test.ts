@@ -71,7 +71,10 @@ it("masks the secrets of all components in the output of each", async () => {
 it("masks an assignment in the logs of all components, and does not take it for a secret", async () => {
   const { store, submit, find } = await openMesh();
   await submit({ components: { gen: { ...gen, command: "DATA=/mnt/imagenet serve" }, train } });
-  expect(await loadMaskedValues(store, 1)).toEqual({ credentials: [], others: ["DATA=/mnt/imagenet"] });
+  expect(await loadMaskedValues(store, 1)).toEqual({
+    credentials: [],
+    others: ["DATA=/mnt/imagenet", "DATA='/mnt/imagenet'"],
+  });
   expect(await mayHoldSecrets(store, 1, find(1).spec)).toBe(false);
 });
 
