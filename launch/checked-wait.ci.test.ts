@@ -31,6 +31,7 @@ describe.for(ALL_MACHINES)("on a machine %s", (machine) => {
     "wait; echo on",
     "sleep 20 & pkill $!; wait; echo on",
     "sleep 20 & pkill -9 $!; wait; echo on",
+    "sleep 20 & if ! pkill $!; then echo off; fi; wait; echo on",
     "true & wait; sleep 20 & trap 'pkill $!; wait; echo on' EXIT",
     "sleep 20 & xargs kill <<END\n$!\nEND\nwait; echo on",
     `${SERVER}; kill $pid; wait; echo on`,
@@ -117,8 +118,10 @@ it.for([
   "for a in 1 2 3; do true & [ $a = 1 ] || wait -n || [ $? = 127 ]; done; wait; echo on",
   "sleep 20 >/dev/null 2>&1 & pid=$!; disown; wait; kill $pid; echo on",
   "sleep 20 & kill $(jobs -p); wait; echo on",
-  `${CRASH} & wait -n || true; true & wait; echo on`,
+  // bash's `wait -n` misses a child that has ended before it, so this one ends once its parent waits.
+  `sh -c 'until grep -q sleeping /proc/$PPID/status; do :; done; exit 42' & wait -n || true; true & wait; echo on`,
   "sleep 20 & kill %1; wait %1; echo on",
+  `sleep 20 & pid=$!; kill %1; ${UNTIL_GONE}; wait %1; echo on`,
   'pids=(); for a in 1 2; do true & pids+=($!); done; wait "${pids[@]}"; echo on',
 ])("bash goes on in %j", (script) => {
   expect(runLine(script)).toMatchObject({ status: 0, stdout: "on\n" });

@@ -11,7 +11,8 @@ import {
  * No shell lists its ended children, so `_gpumesh_child` notes each. `_gpumesh_child_PID` is `new`, `stopped` after a request
  * to end, `signalled` if it may have got any other signal, or empty once the command has waited for it. `_gpumesh_exit_PID`
  * then keeps its exit code, which the shell may forget. `_gpumesh_own` drops the list that a subshell has inherited.
- * `_gpumesh_find` turns `%1` into a process id, and fails for a word that is none.
+ * `_gpumesh_find` turns `%1` into a process id, and fails for a word that is none. `_gpumesh_jobs` keeps those ids, because bash
+ * may forget a job as soon as it has ended.
  */
 const CHILDREN = `_gpumesh_own() {
   { IFS=' ' read -r _gpumesh_self _gpumesh_rest </proc/self/stat; } 2>/dev/null || _gpumesh_self=$$;
@@ -22,7 +23,11 @@ _gpumesh_child() {
 };
 _gpumesh_find() {
   _gpumesh_pid=$1;
-  case $1 in %*) _gpumesh_pid=$(jobs -p "$1" 2>/dev/null) || return ;; esac;
+  case $1 in %*)
+    _gpumesh_pid=$(jobs -p "$1" 2>/dev/null) || :;
+    _gpumesh_jobs="\${_gpumesh_pid:+<$1>$_gpumesh_pid }\${_gpumesh_jobs-}";
+    _gpumesh_pid=\${_gpumesh_jobs#*"<$1>"}; _gpumesh_pid=\${_gpumesh_pid%% *} ;;
+  esac;
   case $_gpumesh_pid in '' | *[!0-9]*) return 1 ;; esac;
   eval "_gpumesh_state=\\\${_gpumesh_child_$_gpumesh_pid-} _gpumesh_status=\\\${_gpumesh_exit_$_gpumesh_pid-}";
 };`;
@@ -152,6 +157,8 @@ function noteSignals(nodes: readonly SyntaxNode[]): readonly Edit[] {
   const sends = findSenders(nodes);
   const seen = new Set(["kill", ...nodes.flatMap((one) => (one.type === "Function" ? one.name.value : []))]);
   const needsNote = (node: SyntaxNode): boolean => {
+    // `! pkill` and `time pkill` are pipes of one command.
+    if (node.type === "Pipeline" && node.commands.length === 1) return node.commands.some(needsNote);
     if (node.type !== "Command" && !startsSubshell(node)) return false;
     const parts = nodesOf(node, (one) => !isBackground(one));
     const unseen = seen.has(callOf(node)[0] ?? "") ? parts.slice(1) : parts;
