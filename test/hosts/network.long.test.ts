@@ -55,7 +55,8 @@ describe("a gang whose first and last node cannot reach each other at their mesh
   afterAll(() => on?.stop());
 
   it("uses the network that connects it, and mpirun starts its ranks through the other node", async () => {
-    const id = await submitAllreduce(on.mesh);
+    // A shared folder needs the first node's mesh address.
+    const id = await submitAllreduce(on.mesh, { shared: false });
     const job = await on.mesh.succeeded(id);
     expect(job.attempts).toMatchObject([
       {
@@ -69,11 +70,12 @@ describe("a gang whose first and last node cannot reach each other at their mesh
   });
 });
 
-function submitAllreduce(mesh: TestMesh): Promise<number> {
+function submitAllreduce(mesh: TestMesh, more = {}): Promise<number> {
   return mesh.submit({
     name: "allreduce",
     nodeCount: 3,
     slotsPerNode: 2,
     customMpiSettings: { commandLine: allreduce, processCount: 6 },
+    ...more,
   });
 }
