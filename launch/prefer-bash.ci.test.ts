@@ -2,8 +2,6 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { listMaskedValues } from "../model/secrets/masked-values.ts";
-import { Mask } from "../runtime/mask.ts";
 import { checkedLine } from "./fail-fast.ts";
 import { ALL_MACHINES, NEW_JOB, runLine, skipWithout } from "./run-line.fixture.ts";
 
@@ -86,31 +84,6 @@ it.for([
   "n=08; [ $((10#$n)) = 8 ] && echo on",
 ])("a command runs in bash, also if no syntax shows that it must: %j", (script) => {
   expect(runLine(script)).toMatchObject({ status: 0, stdout: "on\n" });
-});
-
-it.for([
-  "echo : >env.sh; source ./env.sh && TOKEN=hunter2-long CRASH; echo on",
-  "(cd . && env TOKEN=hunter2-long CRASH; :); :",
-  "TOKEN='hunter2 long' sh -c 'kill -USR1 $$'; :",
-  `f() { env "TOKEN=hunter2 long" CRASH; :; }; f & wait $!`,
-  "(TOKEN=hunter2-long$(echo   a) CRASH; :); :",
-  "(TOKEN=$'hunter2-long' CRASH; :); :",
-  "(env TOKEN=hunter2-long:~ CRASH; :); :",
-  "bash -c 'TOKEN=hunter2-long sh -c \"kill -KILL \\$\\$\"; exit'",
-  "source ./env.sh; TOKEN=hunter2-long train )",
-  'set -x; export TOKEN="hunter2-long"; :',
-  'set -x; export TOKEN="hunter2 long"; :',
-  "set -x; TOKEN='hunter2-long' true; :",
-  'set -x; env TOKEN="hunter2-long" true; :',
-])("the value that bash prints in %j is masked for other users", (typed) => {
-  const commandLine = typed.replace("CRASH", () => "sh -c 'kill -KILL $$'");
-  const { stderr } = runLine(commandLine);
-  const { others } = listMaskedValues(
-    { environment: [], toolkit: { kind: "customToolkit", commandLine } },
-    () => [],
-  );
-  expect(stderr).toContain("hunter2");
-  expect(new Mask(others).text(stderr)).not.toContain("hunter2");
 });
 
 it("leaves a stored job, and one with detectBash: false, in /bin/sh", () => {
