@@ -1,5 +1,5 @@
 import type { JobId } from "../model/ids.ts";
-import { isOnSharedStorage } from "../model/job/declared-saves.ts";
+import { isOnSharedStorage } from "../model/job/shared-storage.ts";
 import type { JobRecord } from "../model/job/job.ts";
 import { maySeeSavesOf } from "../model/job/shared-directory.ts";
 import type { State } from "./state.ts";

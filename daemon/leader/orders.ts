@@ -1,6 +1,7 @@
 import { mayReleaseEarly } from "../../state/early-release.ts";
 import { listLiveRecords } from "../../state/components.ts";
-import { isOnSharedStorage, lastDeclaredAt } from "../../model/job/declared-saves.ts";
+import { lastDeclaredAt } from "../../model/job/declared-saves.ts";
+import { isOnSharedStorage } from "../../model/job/shared-storage.ts";
 import type { Attempt, JobRecord, JobState, Part, PartProgress } from "../../model/job/job.ts";
 import { activeAttempt } from "../../model/job/job.ts";
 import { hasFailedSince, type PartReport } from "../../model/job/part-report.ts";

@@ -1,15 +1,9 @@
 import type { Fault } from "../../model/fault.ts";
 import { isObject } from "../merge-patch.ts";
 import { readDocument } from "../text/read-document.ts";
+import { BRACES, nameInFile } from "./parameter-names.ts";
 
-/** As `--param` reads it: `${lr}` belongs to the shell. */
-export const BRACES = /(?<!\$)\{([\w.-]+)\}/g;
 const VARIABLE = /\$\{?(PARAM_\w+)/g;
-
-/** The name of a typed parameter in the sweep file, and after `PARAM_`. */
-export function nameInFile(name: string): string {
-  return name.toUpperCase().replaceAll(/[-.]/g, "_");
-}
 
 /**
  * Finds `{lr}` and `$PARAM_lr`, which look like a parameter but get no value. Only for new sweeps: stored ones keep their

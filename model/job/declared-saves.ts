@@ -6,8 +6,8 @@
 import { isMarked, type CheckpointRecord, type Marking } from "./checkpoint.ts";
 import { findFolderInPlace } from "./in-place.ts";
 import type { JobRecord, JobSpec } from "./job.ts";
-import { locatePath } from "./locate-path.ts";
 import { declaresSaveOnNotice } from "./saves-on-notice.ts";
+import { isOnSharedStorage } from "./shared-storage.ts";
 
 /** A job is at its mark for this long. */
 export const AT_MARK_MS = 10_000;
@@ -80,14 +80,4 @@ export function takesSnapshots(spec: JobSpec): boolean {
 /** Whether a stop inside a save could destroy the job's only checkpoint. */
 export function stopsOnlyAtMark(spec: JobSpec): boolean {
   return !declaresSaveOnNotice(spec) && !takesSnapshots(spec);
-}
-
-/** Nodes go by the same rule with the expanded path, see `checkpointFolder`. */
-export function isOnSharedStorage({ checkpoint, workingDirectory }: JobSpec): boolean {
-  if (checkpoint === undefined) return false;
-  const isRelative = locatePath(checkpoint.path) === "workingDirectory";
-  const root = isRelative ? workingDirectory : checkpoint.path;
-  if (root === null) return false;
-  const place = locatePath(root);
-  return place === "volume" || (place === "elsewhere" && checkpoint.automatic === true);
 }

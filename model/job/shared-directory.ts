@@ -1,5 +1,5 @@
 import { memoize } from "../memoize.ts";
-import { isOnSharedStorage } from "./declared-saves.ts";
+import { isOnSharedStorage } from "./shared-storage.ts";
 import type { JobRecord, JobSpec } from "./job.ts";
 
 /** The path of the job's checkpoint directory, with its variables and without a slash at its end; null unless it is on shared storage. */

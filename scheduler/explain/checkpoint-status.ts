@@ -2,7 +2,8 @@ import { failsOnGuess, listCheckpointWarnings } from "../../state/checkpoint-war
 import { nodeId } from "../../model/ids.ts";
 import { bucketUrl } from "../../model/job/export.ts";
 import { isTerminal, type JobRecord } from "../../model/job/job.ts";
-import { declaredTime, isDeclared, isOnSharedStorage } from "../../model/job/declared-saves.ts";
+import { declaredTime, isDeclared } from "../../model/job/declared-saves.ts";
+import { isOnSharedStorage } from "../../model/job/shared-storage.ts";
 import { NO_EXPIRY } from "../../model/job/retention.ts";
 import { isDroppedAtRestart, isUnfinishedPreparation } from "../../model/job/resumption.ts";
 import { formatInstant } from "../../model/text/instant.ts";

@@ -1,4 +1,4 @@
-import { isOnSharedStorage } from "../../model/job/declared-saves.ts";
+import { isOnSharedStorage } from "../../model/job/shared-storage.ts";
 import type { JobSpec } from "../../model/job/job.ts";
 import { fairPreemptionOf } from "../../model/pool/pool-rules.ts";
 import { whyNotRestarted } from "../../state/protection.ts";

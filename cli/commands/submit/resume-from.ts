@@ -1,5 +1,5 @@
 import { defined } from "../../../model/defined.ts";
-import { isOnSharedStorage } from "../../../model/job/declared-saves.ts";
+import { isOnSharedStorage } from "../../../model/job/shared-storage.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
 import { isUrl } from "../../../model/job/locate-path.ts";
 import { declaresSaveOnNotice } from "../../../model/job/saves-on-notice.ts";

@@ -4,7 +4,7 @@ import { defined } from "../../../model/defined.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import type { CommonFlags } from "../submit/common-options.ts";
 import { wholeNumber } from "../whole-number.ts";
-import { BRACES, nameInFile } from "../../../jobfile/sweep/unfilled-parameters.ts";
+import { BRACES, nameInFile } from "../../../jobfile/sweep/parameter-names.ts";
 
 /** The options with which `run` makes a sweep. */
 export interface SweepFlags {

@@ -13,7 +13,7 @@ import { leaveSweep, noteSweepEnvironment } from "./submitted.ts";
 import { waitForSweep } from "./wait.ts";
 import { withJobNumbersInSweep } from "../submit/after-names.ts";
 import { uploadAndCreateSweep } from "../submit/upload-last.ts";
-import { nameInFile } from "../../../jobfile/sweep/unfilled-parameters.ts";
+import { nameInFile } from "../../../jobfile/sweep/parameter-names.ts";
 
 /** A typed sweep with its job, which has the sweep's name. */
 interface PreparedSweep extends TypedSweep {
