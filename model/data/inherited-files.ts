@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { jobInput } from "../job/inputs.ts";
 
-/** What a node needs to add a job's inherited files to a folder of its results. Paths are relative to the working directory. */
+/** With these, a node adds a job's inherited files to a folder of its results. Paths are relative to the working directory. */
 export const inheritedFiles = z.object({
   /** As the job's last attempt had them. One without parts is no longer available. */
   inputs: z

@@ -4,7 +4,7 @@ import { describeCommand } from "./describe-command.ts";
 import type { JobSpec } from "./job.ts";
 import { BATCH_COMMAND } from "./no-requeue.ts";
 
-/** What decides which shell runs a line of a job. */
+/** The properties that choose the shell for a line of a job. */
 export type ShellChoice = Pick<JobSpec, "detectBash" | "commandShell"> &
   Partial<Pick<JobSpec, "environment">>;
 

@@ -3,7 +3,7 @@ import { contains } from "../../../model/index-set.ts";
 import type { JobInput } from "../../../model/job/inputs.ts";
 import { withLabel } from "./choose-among-nodes.ts";
 
-/** What one node has left at a table's path. */
+/** One node's version of a table. */
 export interface TableWrite<File> {
   readonly input: JobInput;
   /** That of the input, as in `missed`. */

@@ -39,7 +39,7 @@ export class TestGang implements Disposable {
   newest: string | null = null;
   /** Of the newest snapshot. */
   captures: readonly DirectoryCapture[] = [];
-  /** What the newest restore has deleted from the copy. */
+  /** The newest restore's deletions from the copy. */
   deleted: readonly string[] = [];
   size: number;
   /** The checkpoint directory, in the copy. */

@@ -26,7 +26,7 @@ export function varyStory(story: Story): Story {
   );
 }
 
-/** What the story's user means: nothing interrupts a job, each stage has its own saves, and no task's rows are lost. */
+/** The story as its user means it: nothing interrupts a job, each stage has its own saves, and no task's rows are lost. */
 export function leaveUndisturbed(story: Story): Story {
   return changeJobs(story, (job) => ({
     ...job,
